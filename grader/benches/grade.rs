@@ -182,7 +182,7 @@ fn cargo_mutants(course: &Course, name: &str) -> Option<(u32, Duration)> {
         .output()
         .ok()?;
     let elapsed = began.elapsed();
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
+    let said = String::from_utf8_lossy_owned(output.stdout);
     // "72 mutants tested: 3 missed, 69 caught"
     let line = said.lines().find(|line| line.contains("mutants tested"))?;
     println!("{name}: cargo-mutants says: {line}");

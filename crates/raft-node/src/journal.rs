@@ -46,8 +46,8 @@ impl Journal {
             .map(|bytes| decode(bytes, "an entry of the log"))
             .collect::<Result<_, _>>()?;
         let is_contiguous = entries
-            .windows(2)
-            .all(|pair| pair[0].index + 1 == pair[1].index);
+            .array_windows()
+            .all(|[entry, next]| entry.index + 1 == next.index);
         let first = entries.first();
         if !is_contiguous || first.is_some_and(|first| first.index != 1 && !first.is_snapshot()) {
             return Err(StoreError::Damaged(

@@ -24,7 +24,7 @@ pub(crate) fn read(
     let mut number = 0;
     let mut end_line = |bytes: &[u8]| {
         let text = decode(name, number + 1, bytes)?;
-        let text = text.strip_suffix(RARE_LINE_ENDS).unwrap_or(text);
+        let text = text.trim_suffix(RARE_LINE_ENDS);
         for line in text.split(RARE_LINE_ENDS) {
             number += 1;
             if number > MAX_LINES {

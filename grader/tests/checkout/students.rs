@@ -81,9 +81,9 @@ fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
                 .starts_with("fn ")
         };
         let bare: Vec<&str> = lines
-            .windows(2)
-            .filter(|pair| is_function(pair[1]) && !pair[0].starts_with("///"))
-            .map(|pair| pair[1])
+            .array_windows()
+            .filter(|[above, line]| is_function(line) && !above.starts_with("///"))
+            .map(|[_, line]| *line)
             .collect();
         assert!(
             bare.is_empty(),

@@ -30,7 +30,7 @@ fn has_doc_test(source: &str) -> bool {
     // Lines of code become blank lines, which separate one comment from the next.
     let lines = source.lines().map(str::trim_start).map(|line| {
         let text = line.strip_prefix("///").or(line.strip_prefix("//!"));
-        text.map_or("", |text| text.strip_prefix(' ').unwrap_or(text))
+        text.map_or("", |text| text.trim_prefix(' '))
     });
     let is_run = |event| match event {
         Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language))) => {

@@ -659,8 +659,8 @@ pub const BREACHES: &[Planted] = &[
     // Check 13: public tests tell a student enough.
     planted(
         "a_public_assertion_without_a_message",
-        &[(PUBLIC, "#[test]", "/// Section 1.2.\n#[test]")],
-        Expected::Check(13, "public/first_steps.rs:8"),
+        &[(PUBLIC, ", \"the majority of three\"", "")],
+        Expected::Check(13, "public/first_steps.rs:7"),
         &["the assertion has no message", "says what was expected"],
     ),
 ];

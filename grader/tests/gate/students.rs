@@ -1,5 +1,7 @@
 //! Tests that a student has written, graded against the mutants of the tiny course.
 
+use std::assert_matches;
+
 use libtest_mimic::Trial;
 use source::deep_stack::on_a_deep_stack;
 use student_tests::{GradedTests, GradingError, TestsGrader, grade_tests};
@@ -102,8 +104,7 @@ fn no_patch_is_left_out_of_a_score() {
         ("crates/quorum/honest/half.patch", "", &stale_variant),
     ] {
         let error = grade_nodes(&Tiny::with(&[change]), RIGHT).err();
-        assert!(
-            matches!(&error, Some(GradingError::Ours(why)) if why.contains(change.0)),
+        assert_matches!(&error, Some(GradingError::Ours(why)) if why.contains(change.0),
             "expected a refusal that names {}, got {error:?}",
             change.0
         );

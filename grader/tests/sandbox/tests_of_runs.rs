@@ -1,5 +1,6 @@
 //! Checks what the runner observes when it runs honest and hostile tests.
 
+use std::assert_matches;
 use std::net::{TcpListener, UdpSocket};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -142,11 +143,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
     ),
     ("an_overflow_of_the_stack_is_a_crash", ALL, |runner, _| {
         let seen = observe(runner, "overflows the stack");
-        assert!(
-            matches!(seen.ending, Ending::Signalled(_)),
-            "{:?}",
-            seen.ending
-        );
+        assert_matches!(seen.ending, Ending::Signalled(_), "{:?}", seen.ending);
     }),
     (
         "endless_output_is_left_to_the_deadline",
@@ -351,7 +348,7 @@ fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxE
 fn a_missing_binary_is_a_sandbox_error() {
     for profile in crate::support::profiles() {
         let error = open("/no/such/binary", profile).unwrap_err();
-        assert!(matches!(error, SandboxError::Binary { .. }), "{error}");
+        assert_matches!(error, SandboxError::Binary { .. }, "{error}");
     }
 }
 
@@ -359,7 +356,7 @@ fn an_invalid_binary_is_a_sandbox_error() {
     for profile in crate::support::profiles() {
         let mut runner = open("/etc/passwd", profile).unwrap();
         let error = runner.run(&ask("finishes")).unwrap_err();
-        assert!(matches!(error, SandboxError::Broken(_)), "{error}");
+        assert_matches!(error, SandboxError::Broken(_), "{error}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! Tests the profile `unprivileged` on a kernel that has nothing but users and file permissions.
 
+use std::assert_matches;
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
@@ -61,7 +62,7 @@ fn nothing_runs_if_root_cannot_be_given_up() {
             [test, Command::new("/bin/true").run(PROFILE).unwrap_err()]
         });
         for error in errors {
-            assert!(matches!(error, SandboxError::Unsupported { .. }), "{error}");
+            assert_matches!(error, SandboxError::Unsupported { .. }, "{error}");
         }
     }
 }

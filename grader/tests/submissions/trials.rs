@@ -6,7 +6,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use course::Course;
+use course::{Course, WhoseFault};
 use libtest_mimic::{Arguments, Failed};
 use sandbox::Profile;
 use source::deep_stack::on_a_deep_stack;

@@ -5,6 +5,8 @@ use std::panic::{self, AssertUnwindSafe};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use course::WhoseFault;
+
 /// The command succeeded.
 pub const SUCCESS: u8 = 0;
 /// A submission is below its passing score, a mark is open, or a check of `verify` failed.
@@ -34,21 +36,21 @@ impl Failure {
         }
     }
 
-    /// Creates a [`usage`](Self::usage) error if `is_usage` is true, and a [`setup`](Self::setup)
-    /// error otherwise.
-    pub fn usage_if(is_usage: bool, message: impl ToString) -> Self {
-        if is_usage {
-            Self::usage(message)
-        } else {
-            Self::setup(message)
-        }
-    }
-
     /// Creates an error for which the course or the machine is at fault.
     pub fn setup(message: impl ToString) -> Self {
         Self {
             code: SETUP_FAULT,
             message: message.to_string(),
+        }
+    }
+}
+
+impl<E: WhoseFault> From<E> for Failure {
+    fn from(error: E) -> Self {
+        if error.is_usage() {
+            Self::usage(error)
+        } else {
+            Self::setup(error)
         }
     }
 }

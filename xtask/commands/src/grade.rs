@@ -269,7 +269,7 @@ fn grade_and_diagnose(
                 "{error}{}",
                 guesses::suggest_class(sandbox::tools::command())
             )),
-            _ => Failure::usage_if(error.is_usage(), error),
+            _ => error.into(),
         })
 }
 

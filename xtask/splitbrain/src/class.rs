@@ -15,7 +15,7 @@ use jiff::Timestamp;
 use crate::downloads::{Download, Grader, install_interrupt_handler};
 use crate::next_steps::NextSteps;
 use crate::outputs::{Outputs, file_roles};
-use crate::term::{Location, Term, failure, open_gradebook, print_lines};
+use crate::term::{Location, Term, open_gradebook, print_lines};
 use crate::upload::Uploads;
 use crate::{markers, retest, upload};
 
@@ -50,9 +50,7 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
         .iter()
         .map(|it| it.read(&setup))
         .collect::<Result<_, _>>()?;
-    setup
-        .choose_zone(intakes.iter().map(Intake::kinds_of_time))
-        .map_err(failure)?;
+    setup.choose_zone(intakes.iter().map(Intake::kinds_of_time))?;
     let shards: Vec<Gradebook> = flags
         .results_of
         .iter()
@@ -63,9 +61,7 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
         .flat_map(|it| it.possible_exercises(&setup))
         .collect();
     for gradebook in gradebook.iter().chain(&shards) {
-        setup
-            .check_nothing_is_lost(gradebook, &exercises)
-            .map_err(failure)?;
+        setup.check_nothing_is_lost(gradebook, &exercises)?;
     }
     let mut gradebook = gradebook.map_or_else(|| open_gradebook(&location.gradebook), Ok)?;
     retest::prepare(flags, &mut gradebook)?;
@@ -74,12 +70,12 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     }
     let grader = Grader::new(arguments, &session)?;
     if flags.shard.is_none() && setup.owns(&location.gradebook) {
-        print_lines(&setup.save().map_err(failure)?)?;
+        print_lines(&setup.save()?)?;
     }
 
     // Grade the submissions that have no stored result.
     for shard in shards {
-        gradebook.take_results_of(&shard).map_err(failure)?;
+        gradebook.take_results_of(&shard)?;
     }
     install_interrupt_handler();
     let mut term = Term { setup, gradebook };
@@ -119,7 +115,7 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     if uploads.fill(flags, &mut term, &results)? {
         results = term.calculate(&assessments, Details::Summaries)?;
     }
-    results.store(&mut term.gradebook).map_err(failure)?;
+    results.store(&mut term.gradebook)?;
 
     // Write the summary and the files.
     let now = Timestamp::now();
@@ -165,10 +161,7 @@ pub fn apply_flags(
     arguments: &GradeArgs,
     gradebook: Option<&Gradebook>,
 ) -> Result<(), Failure> {
-    let graded = gradebook
-        .map(Gradebook::exercises)
-        .transpose()
-        .map_err(failure)?;
+    let graded = gradebook.map(Gradebook::exercises).transpose()?;
     let flags = Flags {
         exercises: &arguments.exercises,
         syllabus: arguments.syllabus,
@@ -177,7 +170,7 @@ pub fn apply_flags(
     };
     setup
         .apply(&flags, &graded.unwrap_or_default())
-        .map_err(failure)
+        .map_err(Failure::from)
 }
 
 /// Fails if a flag could have no effect in this form of the command.
@@ -223,7 +216,7 @@ fn rehearse(
         let named: Vec<&str> = download.exercises.iter().map(String::as_str).collect();
         upload::check(flags, &named, setup.rules(), maximum, gradebook)
     };
-    intake.rehearse(gradebook, check).map_err(failure)?
+    intake.rehearse(gradebook, check)?
 }
 
 /// Opens a gradebook that was passed with `--results-of`.

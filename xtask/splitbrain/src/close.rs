@@ -11,7 +11,7 @@ use gradebook::Details;
 use jiff::Timestamp;
 
 use crate::downloads::{Download, Grader};
-use crate::term::{Location, Term, failure};
+use crate::term::{Location, Term};
 
 pub fn run(arguments: &CloseArgs, session: Session) -> Result<u8, Failure> {
     let name = session
@@ -35,20 +35,19 @@ pub fn run(arguments: &CloseArgs, session: Session) -> Result<u8, Failure> {
         let intake = download.read(&term.setup)?;
         let exercises = download.possible_exercises(&term.setup);
         term.setup
-            .check_nothing_is_lost(&term.gradebook, &exercises)
-            .map_err(failure)?;
+            .check_nothing_is_lost(&term.gradebook, &exercises)?;
         let defaults = GradeArgs::default();
         (term, _) =
             Grader::new(&defaults, &session)?.grade(term, &download, intake, |_, _, _| Ok(()))?;
     }
 
     let mut results = term.calculate(&assessments, Details::Points)?;
-    results.store(&mut term.gradebook).map_err(failure)?;
+    results.store(&mut term.gradebook)?;
     let standings = results
         .of(name)
         .filter(|it| it.submitted().next().is_some());
     let standings = standings.ok_or_else(|| Failure::usage(Refusal::NotGraded(name.to_owned())))?;
-    let closed = closing::close(&mut term.gradebook, standings, now).map_err(failure)?;
+    let closed = closing::close(&mut term.gradebook, standings, now)?;
 
     let entries = || standings.current().filter(|it| it.is_expected());
     let mut text = format!("Closed {name} for {}.\n", count(closed, "student"));

@@ -7,8 +7,7 @@ use commands::session::Session;
 use texts::concepts;
 
 pub fn run(arguments: &ConceptsArgs, session: Session) -> Result<u8, Failure> {
-    let table = concepts::overview(session.course(), &arguments.exercises)
-        .map_err(|error| session.failure(&error))?;
+    let table = concepts::overview(session.course(), &arguments.exercises)?;
     output::print(&table)?;
     Ok(SUCCESS)
 }

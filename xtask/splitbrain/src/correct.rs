@@ -10,7 +10,7 @@ use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::{Directory, Gradebook, Student};
 use verdict::score::Points;
 
-use crate::term::{Location, failure};
+use crate::term::Location;
 
 /// Enters the correction, or withdraws it if no points are given.
 pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
@@ -35,16 +35,16 @@ pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
     });
     output::print(&format!(
         "{}\nGrade the class again to write the updated files; this takes seconds.\n",
-        messages.map_err(failure)??.join("\n")
+        messages??.join("\n")
     ))?;
     Ok(SUCCESS)
 }
 
 /// Returns the student with this `name`, or else the members of that team in the `exercise`.
 fn find(name: &str, exercise: &str, gradebook: &Gradebook) -> Result<Vec<Student>, Failure> {
-    let mut students = gradebook.students().map_err(failure)?;
-    let team = gradebook.team(exercise, name).map_err(failure)?;
-    let groups = gradebook.groups().map_err(failure)?;
+    let mut students = gradebook.students()?;
+    let team = gradebook.team(exercise, name)?;
+    let groups = gradebook.groups()?;
     match Directory::with_groups(&students, &groups).find(name) {
         // A team's folder may be named after one of its members.
         Ok(student) => return Ok(vec![student.clone()]),
@@ -62,13 +62,11 @@ fn enter(
     reason: &str,
 ) -> Result<String, Failure> {
     let name = one_line(&display_name(&student.person));
-    let mut reported = gradebook.reported(exercise).map_err(failure)?;
+    let mut reported = gradebook.reported(exercise)?;
     let reported = reported.remove(&student.key).unwrap_or_default();
     let points = match (new, reported.points) {
         (NewPoints::Exactly(points), _) => {
-            gradebook
-                .correct(student.key, exercise, points.into(), reason)
-                .map_err(failure)?;
+            gradebook.correct(student.key, exercise, points.into(), reason)?;
             Points::from(points)
         }
         (NewPoints::ChangedBy(change), Some(before)) => {
@@ -80,9 +78,7 @@ fn enter(
                      as {points}"
                 )));
             }
-            gradebook
-                .adjust(student.key, exercise, points, reason)
-                .map_err(failure)?;
+            gradebook.adjust(student.key, exercise, points, reason)?;
             points
         }
         (NewPoints::ChangedBy(_), None) => {
@@ -111,17 +107,12 @@ fn withdraw(
     exercise: &str,
 ) -> Result<String, Failure> {
     let name = one_line(&display_name(&student.person));
-    Ok(
-        if gradebook
-            .withdraw_correction(student.key, exercise)
-            .map_err(failure)?
-        {
-            format!(
-                "withdrew the correction of {name} for `{exercise}`: the points that they have earned \
+    Ok(if gradebook.withdraw_correction(student.key, exercise)? {
+        format!(
+            "withdrew the correction of {name} for `{exercise}`: the points that they have earned \
              count again"
-            )
-        } else {
-            format!("{name} had no correction for `{exercise}`; nothing has changed")
-        },
-    )
+        )
+    } else {
+        format!("{name} had no correction for `{exercise}`; nothing has changed")
+    })
 }

@@ -29,7 +29,7 @@ pub fn run(session: Session) -> Result<u8, Failure> {
         Failure::setup(format!("{} cannot be written: {error}", folder.display()))
     })?;
     for path in written {
-        let path = path.strip_prefix(course.root()).unwrap_or(&path);
+        let path = path.trim_prefix(course.root());
         output::print(&format!("wrote {}\n", path.display()))?;
     }
     Ok(SUCCESS)

@@ -16,7 +16,7 @@ use gradebook::rules::Inputs;
 use verdict::grade::Options;
 
 use crate::class_files::name_legacy_encodings;
-use crate::term::{Location, Term, failure};
+use crate::term::{Location, Term};
 
 /// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -48,7 +48,7 @@ impl Download {
         let named = exercises
             .iter()
             .map(|name| course.package_of(name).map(str::to_owned));
-        let mut named: Vec<String> = named.collect::<Result<_, _>>().map_err(failure)?;
+        let mut named: Vec<String> = named.collect::<Result<_, _>>()?;
         if let Some(download) = &location.download {
             let inputs = Inputs {
                 download: download.clone(),
@@ -150,7 +150,7 @@ impl Download {
     /// Reads the download and the rosters, and checks that their references can be relied on.
     pub fn read(&self, setup: &Setup) -> Result<Intake, Failure> {
         name_legacy_encodings(&self.inputs.rosters)?;
-        let intake = Intake::read(&self.class(setup)).map_err(failure)?;
+        let intake = Intake::read(&self.class(setup))?;
         commands::edited_reference::refuse(setup.course(), &self.exercises)?;
         Ok(intake)
     }
@@ -165,15 +165,6 @@ impl Download {
             path.file_stem()
         };
         name.unwrap_or_default().to_string_lossy().into_owned()
-    }
-}
-
-/// Wraps a [`Failure`] so that `classroom` can convert its own errors into it.
-struct RunError(Failure);
-
-impl From<ClassError> for RunError {
-    fn from(error: ClassError) -> Self {
-        Self(failure(error))
     }
 }
 
@@ -218,25 +209,23 @@ impl<'a> Grader<'a> {
             let order = self.order(&setup, download, options);
             let line = crate::progress::Line::new("graded");
             let show = |progress: Progress| line.show(progress);
-            let check = |run: &Run, book: &Gradebook| check(run, &setup, book).map_err(RunError);
+            let check = |run: &Run, book: &Gradebook| check(run, &setup, book);
             classroom::run(self, &order, intake, &gradebook, &show, check)
         });
-        let run = outcome
-            .map_err(|RunError(failure)| failure)?
-            .map_err(|refused| {
-                let mut failure = self.confinement.refusal(&refused.exercises);
-                if !self.arguments.whole_class.results_of.is_empty() {
-                    failure.message += MISSING_RESULTS;
-                }
-                failure
-            })?;
+        let run = outcome?.map_err(|refused| {
+            let mut failure = self.confinement.refusal(&refused.exercises);
+            if !self.arguments.whole_class.results_of.is_empty() {
+                failure.message += MISSING_RESULTS;
+            }
+            failure
+        })?;
 
         let gradebook = gradebook
             .into_inner()
             .unwrap_or_else(PoisonError::into_inner);
         let mut term = Term { setup, gradebook };
-        record_settings(&mut term, &run).map_err(failure)?;
-        note_rosters(&mut term, &run, &download.inputs.rosters).map_err(failure)?;
+        record_settings(&mut term, &run)?;
+        note_rosters(&mut term, &run, &download.inputs.rosters)?;
         Ok((term, run))
     }
 

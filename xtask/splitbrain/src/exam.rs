@@ -22,7 +22,7 @@ use verdict::output_file::Outlet;
 use crate::class_files::{beside, name_legacy_encodings};
 use crate::downloads::{Download, install_interrupt_handler};
 use crate::progress;
-use crate::term::{Location, Term, failure, open_gradebook};
+use crate::term::{Location, Term, open_gradebook};
 
 pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let named = std::slice::from_ref(&arguments.exercise);
@@ -67,8 +67,7 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
         let results = results(&location, &setup)?;
         let standings = results.as_ref().and_then(|it| it.of(&exercise.name));
         let sources = on_a_deep_stack(|| Sources::read(&class, exam.students(), standings))
-            .map_err(Failure::setup)?
-            .map_err(failure)?;
+            .map_err(Failure::setup)??;
         exam.notes.extend(sources.unclear);
         exam.set_submissions(sources.submissions);
     }
@@ -219,7 +218,7 @@ fn results(location: &Location, setup: &Setup) -> Result<Option<Results>, Failur
         &Term::assessments(setup)?,
         Details::Points,
     );
-    results.map(Some).map_err(failure)
+    results.map(Some).map_err(Failure::from)
 }
 
 fn what_to_print(&Papers { kept, added, .. }: &Papers) -> String {

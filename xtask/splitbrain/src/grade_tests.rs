@@ -43,7 +43,7 @@ pub fn run(arguments: &GradeArgs, tests: &Path, session: Session) -> Result<u8, 
         )
     });
     let graded = graded.map_err(|error| match error {
-        GradingError::Course(error) => session.failure(&error),
+        GradingError::Course(error) => error.into(),
         GradingError::Tests(error) => Failure {
             code: FINDINGS,
             message: error.to_string(),

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use classroom::exports::Export;
-use classroom::term::{self, Term as Marks, TermError};
+use classroom::term::{self, Term as Marks};
 use classroom::{Assessments, ClassError, Results, Setup, count};
 use commands::args::ClassArgs;
 use commands::exit::{FINDINGS, Failure, SUCCESS};
@@ -16,7 +16,7 @@ use crate::class_files::{column_files, name_legacy_encodings};
 use crate::outputs::{
     MARKS, OutputFile, file_roles, flavour, graded_copy_path, open_optional, report_file,
 };
-use crate::term::{Location, Term, failure, print_lines};
+use crate::term::{Location, Term, print_lines};
 use crate::upload;
 
 /// Writes the marks to the table `to` or else into the term's folder, and into the file of `--grades`.
@@ -37,7 +37,7 @@ pub fn write(to: Option<&Path>, flags: &ClassArgs, session: Session) -> Result<u
         mut setup,
         mut gradebook,
     } = location.open_existing(session.course())?;
-    setup.choose_zone([]).map_err(failure)?;
+    setup.choose_zone([])?;
     let tables = flags.roster.iter().chain(&flags.grades).cloned();
     name_legacy_encodings(tables.chain(column_files(setup.rules())))?;
     let assessments = Term::assessments(&setup)?;
@@ -51,7 +51,7 @@ pub fn write(to: Option<&Path>, flags: &ClassArgs, session: Session) -> Result<u
 
     // Store the rosters and the upload records only if every file is accepted.
     let computed = gradebook.all_or_nothing(|book| compute(flags, &setup, &assessments, book));
-    let (marks, results, filled) = computed.map_err(failure)??;
+    let (marks, results, filled) = computed??;
 
     // Write the files, and then print the summary.
     let mut message = marks.summary() + &classroom::edited_marks(&results);
@@ -71,7 +71,7 @@ pub fn write(to: Option<&Path>, flags: &ClassArgs, session: Session) -> Result<u
     }
     let needs_attention = marks.doubts().need_attention(false);
     if setup.owns(&location.gradebook) {
-        print_lines(&setup.save().map_err(failure)?)?;
+        print_lines(&setup.save()?)?;
     }
     output::print(&message)?;
     Ok(if needs_attention { FINDINGS } else { SUCCESS })
@@ -84,32 +84,28 @@ fn compute<'a>(
     assessments: &Assessments,
     gradebook: &mut Gradebook,
 ) -> Result<(Marks<'a>, Results, Option<Filled>), Failure> {
-    gradebook
-        .read_times_in(&setup.rules().zone())
-        .map_err(failure)?;
+    gradebook.read_times_in(&setup.rules().zone())?;
     let contradiction = if flags.trust_roster {
         Contradiction::TrustTheList
     } else {
         Contradiction::Ask
     };
-    term::enter_rosters(gradebook, setup, &flags.roster, contradiction).map_err(term_failure)?;
-    let export = note_exports(flags, setup, gradebook).map_err(failure)?;
+    term::enter_rosters(gradebook, setup, &flags.roster, contradiction)?;
+    let export = note_exports(flags, setup, gradebook)?;
 
     let results = Results::calculate(gradebook, setup, assessments, Details::Points);
-    let mut results = results.map_err(failure)?;
-    results.store(gradebook).map_err(failure)?;
-    let marks = Marks::new(setup, &results).map_err(term_failure)?;
+    let mut results = results?;
+    results.store(gradebook)?;
+    let marks = Marks::new(setup, &results)?;
     let Some(export) = export else {
         return Ok((marks, results, None));
     };
 
     let overwrite = upload::students_to_overwrite(flags, gradebook)?;
-    let mut records = gradebook.upload_records(Marks::RECORDS).map_err(failure)?;
+    let mut records = gradebook.upload_records(Marks::RECORDS)?;
     let filled = marks.fill(&export, flags.column.as_deref(), &overwrite, &mut records);
-    let filled = filled.map_err(term_failure)?;
-    gradebook
-        .keep_upload_records(Marks::RECORDS, &records)
-        .map_err(failure)?;
+    let filled = filled?;
+    gradebook.keep_upload_records(Marks::RECORDS, &records)?;
     Ok((marks, results, Some(filled)))
 }
 
@@ -136,11 +132,4 @@ fn note_exports(
         }
     }
     Ok(of_grades)
-}
-
-fn term_failure(error: TermError) -> Failure {
-    match error {
-        TermError::Class(error) => failure(error),
-        _ => Failure::usage(error),
-    }
 }

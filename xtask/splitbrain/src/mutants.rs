@@ -171,7 +171,7 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
     };
     let exercise = session.exercise(exercise)?;
     let path = mutant::record(&exercise.folder, name).map_err(Failure::usage)?;
-    let shown = path.strip_prefix(course.root()).unwrap_or(&path).display();
+    let shown = path.trim_prefix(course.root()).display();
     output::print(&format!(
         "wrote {shown}, and restored the reference to its committed state\n"
     ))?;

@@ -8,8 +8,7 @@ use generate::generated;
 use generate::scaffold;
 
 pub fn run(arguments: &NewArgs, session: Session) -> Result<u8, Failure> {
-    let created = scaffold::new(session.checkout()?, &arguments.name)
-        .map_err(|error| Failure::usage_if(error.is_usage(), error))?;
+    let created = scaffold::new(session.checkout()?, &arguments.name)?;
     for path in &created.files {
         output::print(&format!("wrote {}\n", path.display()))?;
     }

@@ -78,5 +78,5 @@ pub fn output_of(command: &mut Command) -> io::Result<String> {
             message.trim()
         )));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(output.stdout))
 }

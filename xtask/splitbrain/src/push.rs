@@ -16,7 +16,7 @@ use gradebook::rules::{Git, Inputs};
 use crate::class::apply_flags;
 use crate::downloads::{Download, Grader};
 use crate::own_repository::is_repository;
-use crate::term::{Location, Term, failure, open_gradebook};
+use crate::term::{Location, Term, open_gradebook};
 
 /// Grades the last push to a `repository`, for the exercises that the rules list.
 pub fn answer(
@@ -45,9 +45,7 @@ pub fn answer(
     let gradebook = gradebook.map_or_else(|| open_gradebook(&location.gradebook), Ok)?;
     let mut intakes = Vec::new();
     for download in &downloads {
-        setup
-            .check_nothing_is_lost(&gradebook, &download.possible_exercises(&setup))
-            .map_err(failure)?;
+        setup.check_nothing_is_lost(&gradebook, &download.possible_exercises(&setup))?;
         intakes.push(download.read(&setup)?);
     }
     // A marker's half-finished table must not keep a student from their answer.
@@ -70,13 +68,14 @@ pub fn answer(
             (repository, branch),
         )
     });
-    let push = outcome
-        .map_err(failure)?
-        .map_err(|refused| grader.confinement.refusal(&refused.exercises))?;
+    let push = outcome?.map_err(|refused| grader.confinement.refusal(&refused.exercises))?;
     let gradebook = gradebook.into_inner().map_err(Failure::setup)?;
-    output::print(
-        &classroom::answer::text(&push, git, &gradebook, &output::style()).map_err(failure)?,
-    )?;
+    output::print(&classroom::answer::text(
+        &push,
+        git,
+        &gradebook,
+        &output::style(),
+    )?)?;
     Ok(SUCCESS)
 }
 
@@ -104,7 +103,7 @@ fn find_downloads(
     let rules = setup.rules();
     let mut exercises = Vec::new();
     for name in &arguments.exercises {
-        exercises.push(setup.course().package_of(name).map_err(failure)?);
+        exercises.push(setup.course().package_of(name)?);
     }
     if exercises.is_empty() {
         exercises.extend(rules.listed_exercises());

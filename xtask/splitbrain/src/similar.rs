@@ -36,8 +36,7 @@ pub fn run(arguments: &SimilarArgs, session: Session) -> Result<u8, Failure> {
     let mut others = similar::OtherWork::default();
     others.earlier_terms.clone_from(&arguments.earlier);
     others.reference = arguments.reference;
-    let compared = similar::compare_among(&class, &others, &to)
-        .map_err(|error| Failure::usage_if(error.is_usage(), error))?;
+    let compared = similar::compare_among(&class, &others, &to)?;
     output::print(&similar::summary(&compared, &to))?;
     Ok(SUCCESS)
 }

@@ -17,8 +17,7 @@ pub fn run(arguments: &SimulateArgs, session: Session) -> Result<u8, Failure> {
         exercises: arguments.exercises.clone(),
         zip: arguments.zip,
     };
-    let summary = simulated_class::write(session.course(), &plan, &arguments.to)
-        .map_err(|error| Failure::usage_if(error.is_usage(), error))?;
+    let summary = simulated_class::write(session.course(), &plan, &arguments.to)?;
     output::print(&format!("{summary}\n"))?;
     Ok(SUCCESS)
 }

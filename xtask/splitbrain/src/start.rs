@@ -7,7 +7,7 @@ use commands::args::StartArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
 use commands::session::Session;
-use starter::export::{self, ExportError, Selection};
+use starter::export::{self, Selection};
 
 pub fn run(arguments: &StartArgs, session: Session) -> Result<u8, Failure> {
     let session = session
@@ -30,20 +30,16 @@ pub fn run(arguments: &StartArgs, session: Session) -> Result<u8, Failure> {
         all: arguments.all,
         exercises: arguments.exercises.clone(),
     };
-    output::print(&starter::start::run(course, &selection, to, program).map_err(export_failure)?)?;
+    output::print(&starter::start::run(course, &selection, to, program)?)?;
     Ok(SUCCESS)
 }
 
 pub fn add_exercise(exercise: &str, to: &Path, session: Session) -> Result<u8, Failure> {
-    output::print(&starter::start::add(session.course(), exercise, to).map_err(export_failure)?)?;
+    output::print(&starter::start::add(session.course(), exercise, to)?)?;
     Ok(SUCCESS)
 }
 
 pub fn write_solution(exercise: &str, to: &Path, session: Session) -> Result<u8, Failure> {
-    export::write_solution(session.course(), exercise, to).map_err(export_failure)?;
+    export::write_solution(session.course(), exercise, to)?;
     Ok(SUCCESS)
-}
-
-pub fn export_failure(error: ExportError) -> Failure {
-    Failure::usage_if(error.is_usage(), error)
 }

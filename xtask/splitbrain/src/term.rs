@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use classroom::setup::Flags;
-use classroom::{Assessments, ClassError, Results, Setup};
+use classroom::{Assessments, Results, Setup};
 use commands::args::{ClassArgs, TermArgs};
 use commands::exit::Failure;
 use commands::output;
@@ -95,17 +95,15 @@ impl Location {
     pub fn read_only(&self, course: &Course, flags: &Flags<'_>) -> Result<Setup, Failure> {
         let mut setup = self.read(course)?;
         if self.gradebook.is_file() {
-            setup
-                .recall(&open_gradebook(&self.gradebook)?)
-                .map_err(failure)?;
+            setup.recall(&open_gradebook(&self.gradebook)?)?;
         }
-        setup.apply(flags, &[]).map_err(failure)?;
+        setup.apply(flags, &[])?;
         Ok(setup)
     }
 
     fn read(&self, course: &Course) -> Result<Setup, Failure> {
         name_legacy_encodings([&self.rules])?;
-        Setup::read(course, &self.rules).map_err(failure)
+        Setup::read(course, &self.rules).map_err(Failure::from)
     }
 
     /// Reads the settings, and opens the gradebook if it exists. An older one is converted, which fails if
@@ -122,10 +120,8 @@ impl Location {
         let mut gradebook = open_gradebook(&self.gradebook)?;
         // An earlier release allowed a class's only gradebook to have any name.
         let is_only = setup.owns(&self.gradebook) || !setup.gradebook_path().exists();
-        let lines = setup
-            .convert(&mut gradebook, may_write && is_only)
-            .map_err(failure)?;
-        setup.check_zone(&gradebook).map_err(failure)?;
+        let lines = setup.convert(&mut gradebook, may_write && is_only)?;
+        setup.check_zone(&gradebook)?;
         // A push shows its output to a student.
         if may_write {
             print_lines(&lines)?;
@@ -189,11 +185,10 @@ impl Term {
         details: Details,
     ) -> Result<Results, Failure> {
         if self.setup.rules().names_zone() {
-            self.gradebook
-                .read_times_in(&self.setup.rules().zone())
-                .map_err(failure)?;
+            self.gradebook.read_times_in(&self.setup.rules().zone())?;
         }
-        Results::calculate(&self.gradebook, &self.setup, assessments, details).map_err(failure)
+        Results::calculate(&self.gradebook, &self.setup, assessments, details)
+            .map_err(Failure::from)
     }
 }
 
@@ -203,17 +198,11 @@ pub fn open_gradebook(path: &Path) -> Result<Gradebook, Failure> {
     let has_folder = path.with_file_name(".").is_dir() && !path.is_dir();
     Gradebook::open(path).map_err(|error| {
         if has_folder {
-            failure(error)
+            error.into()
         } else {
             Failure::usage(error)
         }
     })
-}
-
-/// Blames an error on the command or on the machine.
-pub fn failure(error: impl Into<ClassError>) -> Failure {
-    let error = error.into();
-    Failure::usage_if(error.is_usage(), error)
 }
 
 /// Prints a paragraph, if there are any `lines`.

@@ -15,7 +15,7 @@ use platforms::grades::Filled;
 use crate::class_files::name_legacy_encodings;
 use crate::downloads::{Download, is_shared};
 use crate::outputs::{OutputFile, graded_copy_path, report_file};
-use crate::term::{RESULTS, Term, failure};
+use crate::term::{RESULTS, Term};
 
 /// Resolves `--overwrite` and `--overwrite-all` to the students whose grades may be replaced.
 pub fn students_to_overwrite(
@@ -149,11 +149,9 @@ impl Uploads {
                     outcome: Outcome::Unchanged,
                 };
                 if let Some(file) = &flags.grades {
-                    let export = Export::read(file, gradebook).map_err(failure)?;
+                    let export = Export::read(file, gradebook)?;
                     let column = flags.column.as_deref().or(rules.column(name));
-                    export
-                        .note_assignment(name, column, gradebook)
-                        .map_err(failure)?;
+                    export.note_assignment(name, column, gradebook)?;
                     found.uploads.push(upload(
                         export,
                         column.map(str::to_owned),
@@ -165,17 +163,13 @@ impl Uploads {
                     continue;
                 }
 
-                let exports =
-                    Export::among(&download.inputs.rosters, gradebook).map_err(failure)?;
+                let exports = Export::among(&download.inputs.rosters, gradebook)?;
                 let Some(export) = exports.into_iter().find(Export::accepts_grades) else {
                     continue;
                 };
                 let is_shared = is_shared(&export.path, setup);
                 let file = export.path.display();
-                let Some(column) = export
-                    .column_of(name, is_shared, setup, gradebook)
-                    .map_err(failure)?
-                else {
+                let Some(column) = export.column_of(name, is_shared, setup, gradebook)? else {
                     found.obstacles.push(format!(
                         "To get an upload for {name}, name its assignment in {file} with \
                          `column = \"TITLE\"` under [exercises.{name}] in class.toml. With Moodle, each \
@@ -219,7 +213,7 @@ impl Uploads {
                 export: upload.identify_export(),
                 grades: grades_digest(standings),
             };
-            let used = gradebook.used_exports(name).map_err(failure)?;
+            let used = gradebook.used_exports(name)?;
             if !upload.is_requested && used.iter().any(|it| it.export == now.export) {
                 let overwrites = flags.overwrite_all || !flags.overwrite.is_empty();
                 if overwrites || used.last().is_some_and(|last| last.grades != now.grades) {
@@ -228,7 +222,7 @@ impl Uploads {
                 continue;
             }
 
-            let before = gradebook.upload_records(name).map_err(failure)?;
+            let before = gradebook.upload_records(name)?;
             let mut records = before.clone();
             let column = upload.column.as_deref();
             let filled =
@@ -236,11 +230,9 @@ impl Uploads {
             let filled = filled.map_err(Failure::usage)?;
             records.retain(|key, record| before.get(key) != Some(record));
             has_changed |= !records.is_empty();
-            gradebook
-                .keep_upload_records(name, &records)
-                .map_err(failure)?;
+            gradebook.keep_upload_records(name, &records)?;
             upload.outcome = if filled.changed > 0 || upload.is_requested {
-                gradebook.keep_used_export(name, &now).map_err(failure)?;
+                gradebook.keep_used_export(name, &now)?;
                 Outcome::Filled(filled)
             } else {
                 Outcome::NothingToUpload

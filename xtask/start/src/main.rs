@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
-use course::{Course, CourseError, Version};
+use course::{Course, CourseError, Version, WhoseFault};
 use formats::exported::protocol;
 use lexopt::{Arg, Parser, ValueExt};
 use starter::export::{self, ExportError, Selection};

@@ -22,7 +22,7 @@ fn run(home: &Path, arguments: &[&str]) -> Output {
 
 #[track_caller]
 fn check(output: &Output, code: i32, says: &str) {
-    let text = String::from_utf8_lossy(&[&output.stderr[..], &output.stdout].concat()).into_owned();
+    let text = String::from_utf8_lossy_owned([&output.stderr[..], &output.stdout].concat());
     assert_eq!(output.status.code(), Some(code), "{text}");
     assert!(text.contains(says), "expected {says:?} in {text}");
 }

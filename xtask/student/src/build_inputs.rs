@@ -41,7 +41,7 @@ pub fn record(artifacts: &[Artifact], scripts: &[BuildScript], failed_folders: &
 fn read_dep_info(artifact: &Artifact) -> Option<Vec<PathBuf>> {
     let file = Path::new(artifact.filenames.first()?);
     let stem = file.file_stem()?.to_str()?;
-    let rule = [stem, stem.strip_prefix("lib").unwrap_or(stem)]
+    let rule = [stem, stem.trim_prefix("lib")]
         .iter()
         .find_map(|name| input::read_optional(&file.with_file_name(format!("{name}.d"))));
     let source = &artifact.target.src_path;

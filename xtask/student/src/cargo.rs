@@ -349,7 +349,7 @@ fn run(cargo: &mut Command, activity: &str) -> Result<Output, Failure> {
         scope.spawn(|| output = collect_with_progress(lines, activity));
         child.wait_with_output().map_err(not_started)
     })?;
-    output.stderr = String::from_utf8_lossy(&exited.stderr).into_owned();
+    output.stderr = String::from_utf8_lossy_owned(exited.stderr);
     output.has_succeeded = exited.status.success();
     Ok(output)
 }

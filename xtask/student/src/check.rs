@@ -153,7 +153,8 @@ pub fn run_with_preview(
     }
 }
 
-/// Checks these sources as the solution of the exercise.
+/// Checks these sources as the solution of the exercise. A check that becomes obsolete ends with an
+/// error, and stores nothing more.
 pub fn run_on(
     workspace: &Workspace,
     exercise: &Exercise,
@@ -164,9 +165,7 @@ pub fn run_on(
     let given = workspace.given(exercise)?;
     let inputs = last_check::hash_inputs(workspace, exercise, &given, library);
     let remember = |outcome: &Outcome| {
-        if is_obsolete() {
-            return Ok(());
-        }
+        stop_if(is_obsolete)?;
         last_check::store(workspace, exercise, inputs, outcome)
     };
     let solution = Solution::new(workspace, exercise, &given)?;
@@ -193,81 +192,101 @@ pub fn run_on(
         library,
         solution: &compiled.sources,
     };
-    // An obsolete run has skipped tests, which must not count as passed.
-    if !is_obsolete() {
-        evidence::update_history(workspace, exercise, library, &mut failed, &mut history);
-        history.store(workspace, exercise)?;
-        if let Some(first) = failed.first_mut() {
-            let program = compiled.tests.program_of(&first.test);
-            let kind = first.cause.kind;
-            first.backtrace = evidence::find_backtrace(workspace, package, &program, kind);
-            if kind != Kind::Todo {
-                first.changes = history.changes_since_pass(&first.test.name, library);
-            }
-            own_tests.rerun_if_edited(first, is_obsolete)?;
+    evidence::update_history(workspace, exercise, library, &mut failed, &mut history);
+    history.store(workspace, exercise)?;
+    if let Some(first) = failed.first_mut() {
+        let program = compiled.tests.program_of(&first.test);
+        let kind = first.cause.kind;
+        first.backtrace = evidence::find_backtrace(workspace, package, &program, kind);
+        if kind != Kind::Todo {
+            first.changes = history.changes_since_pass(&first.test.name, library);
         }
+        own_tests.rerun_if_edited(first, is_obsolete)?;
     }
     for FailedTest { cause, .. } in &mut failed {
         cause.message = byte_strings::show_as_text(&cause.message, own_tests.given);
     }
 
     let step = history.step();
-    if is_started && !is_obsolete() {
-        let outcome = Outcome::Tested {
-            refusals: compiled.refusals.clone(),
-            failed: failed.clone(),
-            is_started,
-            failed_run: None,
-            step,
-        };
+    let outcome = |failed_run| Outcome::Tested {
+        refusals: compiled.refusals.clone(),
+        failed: failed.clone(),
+        is_started,
+        failed_run,
+        step,
+    };
+    stop_if(is_obsolete)?;
+    if is_started {
+        let so_far = outcome(None);
         // A student who has seen a failure may interrupt the later stages, and ask for a hint.
-        if !outcome.is_success() {
-            remember(&outcome)?;
+        if !so_far.is_success() {
+            remember(&so_far)?;
         }
-        preview(outcome);
+        preview(so_far);
     }
 
     // Problems in the student's own tests only produce notes.
-    let mut notes = Vec::new();
-    if !is_obsolete() {
-        notes = own_tests.check();
-    }
+    let mut notes = own_tests.check();
     if solution.fails_in_earlier_exercise(&failed) {
         notes.push(solution.note_on_references());
     }
 
     // The stories take time to build, so skip them for an untouched starter.
     let mut failed_run = None;
-    if is_started && !is_obsolete() {
-        let open_step = evidence::unwritten_step(workspace, exercise, library, &history);
-        let mut stories = stories::check(workspace, exercise, &failed, open_step, is_obsolete)?;
+    if is_started {
+        let stories = run_stories(
+            workspace,
+            exercise,
+            library,
+            &failed,
+            &mut history,
+            is_obsolete,
+        )?;
         failed_run = stories.failed_run;
-        if stories.all_pass {
-            history.add_passes([history::STORIES], library);
-            history.store(workspace, exercise)?;
-        } else if failed_run.is_some()
-            && failed.is_empty()
-            && let Some(changes) = history.changes_since_pass(history::STORIES, library)
-        {
-            let text = evidence::describe_changes("Every simulated run", package, &changes);
-            stories.notes.insert(0, text.trim_end().to_owned());
-        }
         notes.splice(..0, stories.notes);
     }
 
-    let outcome = Outcome::Tested {
-        refusals: compiled.refusals,
-        failed,
-        is_started,
-        failed_run,
-        step,
-    };
+    let outcome = outcome(failed_run);
     remember(&outcome)?;
     Ok(Checked {
         outcome,
         notes,
         warnings: compiled.warnings,
     })
+}
+
+/// Ends a check whose files have changed, since its stages may have been cut short.
+fn stop_if(is_obsolete: IsObsolete<'_>) -> Result<(), Failure> {
+    if is_obsolete() {
+        return Err(Failure::setup("the files changed during the check"));
+    }
+    Ok(())
+}
+
+/// Plays the stories, and records a pass in `history` or says what has changed since the last one.
+fn run_stories(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    library: &Files,
+    failed: &[FailedTest],
+    history: &mut History,
+    is_obsolete: IsObsolete<'_>,
+) -> Result<stories::Stories, Failure> {
+    stop_if(is_obsolete)?;
+    let open_step = evidence::unwritten_step(workspace, exercise, library, history);
+    let mut stories = stories::check(workspace, exercise, failed, open_step, is_obsolete)?;
+    if stories.all_pass {
+        history.add_passes([history::STORIES], library);
+        history.store(workspace, exercise)?;
+    } else if stories.failed_run.is_some()
+        && failed.is_empty()
+        && let Some(changes) = history.changes_since_pass(history::STORIES, library)
+    {
+        let package = &exercise.spec.package;
+        let text = evidence::describe_changes("Every simulated run", package, &changes);
+        stories.notes.insert(0, text.trim_end().to_owned());
+    }
+    Ok(stories)
 }
 
 /// Builds the program that runs one public test. If the code is refused or does not compile, this
@@ -297,9 +316,7 @@ fn run_tests(
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let has_hung = AtomicBool::new(false);
     let results = processes::parallel::map(threads, &exercise.public_tests, |test| {
-        if is_obsolete() {
-            return Ok(None);
-        }
+        stop_if(is_obsolete)?;
         if has_hung.load(Ordering::Relaxed) {
             return binary.run_briefly(test, is_obsolete);
         }
@@ -312,5 +329,6 @@ fn run_tests(
         }
         Ok(failure)
     });
+    stop_if(is_obsolete)?;
     results.into_iter().filter_map(Result::transpose).collect()
 }

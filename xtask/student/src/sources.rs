@@ -73,7 +73,7 @@ pub fn rust_files(folder: &Path) -> Result<RustFiles, Failure> {
         .iter()
         .flat_map(|inner| all_files(&folder.join(inner)))
     {
-        let path = full_path.strip_prefix(folder).unwrap_or(&full_path);
+        let path = full_path.trim_prefix(folder);
         let path = path.to_string_lossy().replace('\\', "/");
         if !path.ends_with(".rs") {
             continue;

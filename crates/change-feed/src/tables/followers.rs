@@ -15,7 +15,7 @@ impl Tables {
     pub(crate) async fn followers(&self) -> Result<Vec<(String, u64)>, PrkDbError> {
         let feed = self.feed.lock().await;
         let followers = self.store.range(FOLLOWERS, bounds::<&[u8]>(..))?;
-        let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
+        let text = String::from_utf8_lossy_owned;
         let followers = followers.into_iter().map(|(name, position)| {
             let confirmed = feed.number(&text(position));
             (text(name), confirmed.unwrap_or(0))

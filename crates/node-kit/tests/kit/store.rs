@@ -1,5 +1,6 @@
 //! A store keeps every successful commit, however the disk fails.
 
+use std::assert_matches;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -122,7 +123,7 @@ fn a_full_disk_refuses_and_then_goes_on() {
     let mut writes = Writes::new();
     writes.put("numbers", before.to_be_bytes(), vec![7; 1 << 20]);
     let refused = store.commit(writes);
-    assert!(matches!(refused, Err(StoreError::Disk(_))), "{refused:?}");
+    assert_matches!(refused, Err(StoreError::Disk(_)), "{refused:?}");
     disk.capacity(None);
     assert_eq!(counted(&store), before);
     assert_eq!(count(&store, before), before + 20);
@@ -179,7 +180,7 @@ fn damage_is_an_error_and_never_a_shorter_store() {
 fn what_is_no_store_is_refused() {
     let disk = MemoryDisk::with(b"{\"orders\": []}".repeat(1_000));
     let opened = FileStore::on(Arc::new(disk));
-    assert!(matches!(opened, Err(StoreError::Damaged(_))), "{opened:?}");
+    assert_matches!(opened, Err(StoreError::Damaged(_)), "{opened:?}");
 }
 
 #[test]

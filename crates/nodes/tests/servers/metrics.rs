@@ -32,7 +32,7 @@ fn promtool(arguments: &[&str], text: &str) -> String {
     if output.status.success() {
         return String::new();
     }
-    String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
+    String::from_utf8_lossy_owned([output.stdout, output.stderr].concat())
 }
 
 /// Fetches a node's metrics, waiting for it to start if necessary.

@@ -65,7 +65,7 @@ pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
                 None => target.exists(),
             };
             if !exists {
-                let page = path.strip_prefix(html).unwrap_or(path).to_owned();
+                let page = path.trim_prefix(html).to_owned();
                 dead.push(DeadLink {
                     page,
                     link: link.to_owned(),

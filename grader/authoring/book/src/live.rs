@@ -298,7 +298,7 @@ fn bundle_page(folder: &Path) -> Result<Files, Box<dyn Error>> {
     for module in MODULES {
         let text = super::read(&folder.join(format!("{module}.js")))?;
         for line in text.lines().filter(is_needed) {
-            script = script + line.strip_prefix("export ").unwrap_or(line).trim_start() + "\n";
+            script = script + line.trim_prefix("export ").trim_start() + "\n";
         }
     }
     let mut style = String::new();

@@ -21,7 +21,7 @@ fn fill_with(page: &str, address: Option<&str>) -> String {
     };
 
     let name = address.rsplit('/').next().unwrap_or(address);
-    let folder = name.strip_suffix(".git").unwrap_or(name);
+    let folder = name.trim_suffix(".git");
     let link = format!("<a href=\"{address}\">{LINK_TEXT}</a>");
     page.replace("{{clone}}", &format!("git clone {address} && cd {folder}"))
         .replace("{{repository}}", &link)

@@ -222,7 +222,7 @@ fn build_executable(cargo: &mut Command) -> Result<PathBuf, SimulationError> {
         .map_while(Result::ok)
         .find_map(|message| Some(PathBuf::from(message["executable"].as_str()?)));
     built.ok_or_else(|| SimulationError::Rejected {
-        diagnostics: String::from_utf8_lossy(&output.stderr).into_owned(),
+        diagnostics: String::from_utf8_lossy_owned(output.stderr),
     })
 }
 

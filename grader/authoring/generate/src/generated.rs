@@ -191,7 +191,7 @@ fn fill_file(
 
 /// Returns a path as messages show it, from the root of the course.
 pub fn relative_path(course: &Course, path: &Path) -> String {
-    let relative = path.strip_prefix(course.root()).unwrap_or(path);
+    let relative = path.trim_prefix(course.root());
     relative.display().to_string()
 }
 

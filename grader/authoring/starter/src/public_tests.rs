@@ -51,13 +51,9 @@ pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], package: &str, lesson: &s
     });
 }
 
-/// Checks the tests' sections and assertion messages. Suites in which no test names a section are
-/// exempt, because version 0.1.0 required neither.
+/// Checks the tests' sections and assertion messages.
 pub fn faults(files: &Files, handout: &Handout) -> Vec<Problem> {
     let tests = declared_tests(files);
-    if tests.iter().all(|test| test.section.is_none()) {
-        return Vec::new();
-    }
     let mut problems = Vec::new();
     for DeclaredTest { place, section, .. } in tests {
         let message = match section {
@@ -198,10 +194,10 @@ mod tests {
     }
 
     #[test]
-    fn once_a_test_names_a_section_all_must_and_each_assertion_needs_a_message() {
+    fn each_test_names_a_section_and_each_assertion_needs_a_message() {
         let old =
             "#[test] fn a() { assert!(f(1, 2)); }\n#[test] fn b() { assert_eq!(1, 1, \"one\"); }\n";
-        assert_eq!(faults(&suite(old), &handout()), []);
+        assert_eq!(faults(&suite(old), &handout()).len(), 3);
         let new = format!("{old}/// Section 1.11.\n#[test] fn c() {{}}");
         let found = faults(&suite(&new), &handout());
         let found: Vec<String> = found

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use course::CourseError;
+use course::{CourseError, WhoseFault};
 use gradebook::GradebookError;
 use gradebook::rules::RulesError;
 use platforms::download::DownloadError;
@@ -69,24 +69,15 @@ pub enum ClassError {
     Scratch(io::Error),
 }
 
-impl ClassError {
-    /// Returns whether the error is in the user's input, as opposed to the course or the machine.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for ClassError {
+    fn is_usage(&self) -> bool {
         match self {
-            Self::Course(error) => matches!(
-                error,
-                CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. }
-            ),
-            Self::Gradebook(error) => !matches!(
-                error,
-                GradebookError::Full(_)
-                    | GradebookError::Sqlite { .. }
-                    | GradebookError::Damaged { .. }
-            ),
-            Self::Setup(SetupError::Unwritable { .. })
-            | Self::PushNotTested(_)
-            | Self::Scratch(_)
-            | Self::Download(DownloadError::Git(_)) => false,
+            Self::Course(error) => error.is_usage(),
+            Self::Gradebook(error) => error.is_usage(),
+            Self::Setup(error) => error.is_usage(),
+            Self::PushNotTested(_) | Self::Scratch(_) | Self::Download(DownloadError::Git(_)) => {
+                false
+            }
             _ => true,
         }
     }
@@ -153,4 +144,10 @@ pub enum SetupError {
         /// The underlying error.
         fault: io::Error,
     },
+}
+
+impl WhoseFault for SetupError {
+    fn is_usage(&self) -> bool {
+        !matches!(self, Self::Unwritable { .. })
+    }
 }

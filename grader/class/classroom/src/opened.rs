@@ -232,7 +232,7 @@ fn digest_of_documents(documents: &Documents) -> String {
 /// Asks the instructor which of several folders to grade.
 fn ask_which_folder(exercise: &Exercise, candidates: &[PathBuf], path: &Path) -> String {
     let inner = candidates.iter().map(|candidate| {
-        let inner = candidate.strip_prefix(path).unwrap_or(candidate);
+        let inner = candidate.trim_prefix(path);
         format!("`{}`", inner.display())
     });
     format!(

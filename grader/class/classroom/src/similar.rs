@@ -7,7 +7,7 @@ mod result;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::path::{Path, PathBuf};
 
-use course::Exercise;
+use course::{Exercise, WhoseFault};
 use gradebook::Rules;
 use platforms::download::HandIn;
 use platforms::roster::attribute;
@@ -71,9 +71,8 @@ pub enum SimilarError {
     },
 }
 
-impl SimilarError {
-    /// Returns whether the error is in the user's input, as opposed to the course or the machine.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for SimilarError {
+    fn is_usage(&self) -> bool {
         match self {
             Self::Class(error) => error.is_usage(),
             Self::Occupied(_) | Self::NoResult { .. } => true,

@@ -11,6 +11,7 @@ mod tests;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use course::WhoseFault;
 use gradebook::scheme::{Exact, Mark, Score, Weighting};
 use gradebook::{GradebookError, Student};
 use platforms::roster::ScoresError;
@@ -46,6 +47,15 @@ pub enum TermError {
 impl From<GradebookError> for TermError {
     fn from(error: GradebookError) -> Self {
         Self::Class(error.into())
+    }
+}
+
+impl WhoseFault for TermError {
+    fn is_usage(&self) -> bool {
+        match self {
+            Self::Class(error) => error.is_usage(),
+            _ => true,
+        }
     }
 }
 

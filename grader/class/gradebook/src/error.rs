@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use course::WhoseFault;
+
 use crate::migrate::VERSION;
 
 /// Why a gradebook cannot be used.
@@ -74,5 +76,14 @@ fn remedy(error: &rusqlite::Error) -> &'static str {
              with `chmod g+w`"
         }
         _ => "",
+    }
+}
+
+impl WhoseFault for GradebookError {
+    fn is_usage(&self) -> bool {
+        !matches!(
+            self,
+            Self::Full(_) | Self::Sqlite { .. } | Self::Damaged { .. }
+        )
     }
 }

@@ -89,7 +89,7 @@ fn is_within(path: &str, folder: &str) -> bool {
 /// followed.
 fn collect(root: &Path, is_needed: impl Fn(&str) -> bool) -> Result<Contents, GradescopeError> {
     let relative = |path: &Path| {
-        let inner = path.strip_prefix(root).unwrap_or(path);
+        let inner = path.trim_prefix(root);
         inner.to_string_lossy().replace('\\', "/")
     };
     let is_packed = |path: &Path| {

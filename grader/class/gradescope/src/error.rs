@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use course::CourseError;
+use course::{CourseError, WhoseFault};
 
 /// Why no autograder was written.
 #[derive(Debug, thiserror::Error)]
@@ -28,9 +28,8 @@ pub enum GradescopeError {
     },
 }
 
-impl GradescopeError {
-    /// Whether the command was mistyped, rather than the course or the machine at fault.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for GradescopeError {
+    fn is_usage(&self) -> bool {
         matches!(
             self,
             Self::Course(
@@ -40,7 +39,9 @@ impl GradescopeError {
             ) | Self::Write { .. }
         )
     }
+}
 
+impl GradescopeError {
     pub(super) fn read(path: &Path, error: std::io::Error) -> Self {
         let path = path.to_owned();
         Self::Read { path, error }

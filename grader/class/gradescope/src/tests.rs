@@ -10,7 +10,7 @@ use std::io::Cursor;
 use std::path::Path;
 use std::process::Command;
 
-use course::Course;
+use course::{Course, WhoseFault};
 use test_support::files::copy_texts;
 use test_support::fixtures::{real_course, run, write};
 use zip::{CompressionMethod, ZipArchive};

@@ -77,7 +77,7 @@ impl FromStr for Number {
         // Split off the sign and the exponent.
         let text: String = text.chars().filter_map(to_ascii).collect();
         let text = text.trim();
-        let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text).trim_start();
+        let unsigned = text.trim_prefix(['+', '-']).trim_start();
         let (mantissa, exponent) = match unsigned.split_once('e') {
             Some((mantissa, exponent)) => {
                 let exponent = exponent.parse::<i16>();

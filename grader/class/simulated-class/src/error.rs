@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use course::CourseError;
+use course::{CourseError, WhoseFault};
 use source_checks::contract::ContractError;
 
 use crate::MAX_STUDENTS;
@@ -42,9 +42,8 @@ pub enum SimulationError {
     Contract(#[from] ContractError),
 }
 
-impl SimulationError {
-    /// Returns whether the error is in the user's input, as opposed to the course or the machine.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for SimulationError {
+    fn is_usage(&self) -> bool {
         matches!(
             self,
             Self::Students(_) | Self::Exercise(_) | Self::NotEmpty(_)

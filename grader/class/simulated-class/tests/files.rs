@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use course::WhoseFault;
 use jiff::tz::TimeZone;
 use platforms::download::{self, Options};
 use platforms::person::IdKind;

@@ -51,7 +51,7 @@ impl TestCrate {
     /// Converts libtest's name for a test to the `file::test` form of reports.
     pub(super) fn name_of(&self, test: &str) -> String {
         let (file, inner) = self.file_of(test, |file| self.mixed_files.contains(file));
-        let file = file.strip_prefix("tests/").unwrap_or(file);
+        let file = file.trim_prefix("tests/");
         let stem = file.trim_end_matches(".rs").trim_end_matches("/main");
         let stem = stem.replace(|it: char| !it.is_alphanumeric(), "_");
         match stem.as_str() {

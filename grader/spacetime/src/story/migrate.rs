@@ -18,7 +18,7 @@ pub(super) fn broken<'de, D: Deserializer<'de>>(from: D) -> Result<(String, Stri
     Ok(match Broken::deserialize(from)? {
         Broken::Fields { guarantee, details } => (guarantee, details),
         Broken::Text(text) => {
-            let text = text.strip_suffix('.').unwrap_or(&text);
+            let text = text.trim_suffix('.');
             let (guarantee, details) = text.split_once(". Here, ").unwrap_or((text, ""));
             (guarantee.to_owned(), details.to_owned())
         }

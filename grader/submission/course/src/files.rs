@@ -109,7 +109,7 @@ pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
         let message = String::from_utf8_lossy(&output.stderr);
         return Err(io::Error::other(message.trim().to_owned()));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(output.stdout))
 }
 
 fn tracked_files(root: &Path) -> io::Result<Vec<String>> {
@@ -135,7 +135,7 @@ fn walk(root: &Path, is_part: impl Fn(&str) -> bool) -> io::Result<Vec<String>> 
     let entries = walkdir::WalkDir::new(root).min_depth(1).into_iter();
     for entry in entries.filter_entry(is_wanted) {
         let path = entry?.into_path();
-        let inner = path.strip_prefix(root).unwrap_or(&path).to_string_lossy();
+        let inner = path.trim_prefix(root).to_string_lossy();
         paths.push(inner.replace(std::path::MAIN_SEPARATOR, "/"));
     }
     Ok(paths)

@@ -64,7 +64,7 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
         let entry = entry.map_err(not_listed)?;
         let path = entry.path();
         let name = entry.file_name().to_string_lossy().into_owned();
-        let package = name.strip_suffix(".json").unwrap_or(&name);
+        let package = name.trim_suffix(".json");
         let is_known = exercises.iter().any(|entry| entry.package == package);
         if !is_known && !name.starts_with('.') {
             let expected = "belongs to no exercise; call it NAME.json (a spec) or NAME (a folder of \

@@ -27,7 +27,7 @@ impl Exercise {
         let spec = &self.spec;
         let path = self.spec_path();
         let root = self.spec_folder.parent().unwrap_or(&self.spec_folder);
-        let file = path.strip_prefix(root).unwrap_or(&path).display();
+        let file = path.trim_prefix(root).display();
         let name = &self.name;
 
         let named = spec.tests();

@@ -54,12 +54,14 @@ fn panic_message(panic: &(dyn Any + Send)) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::{DeepStackError, on_a_deep_stack};
 
     #[test]
     fn work_that_panics_costs_only_its_own_result() {
         let error = on_a_deep_stack(|| -> u8 { panic!("no room for {}", 7) }).unwrap_err();
-        assert!(matches!(&error, DeepStackError::Panicked(said) if said == "no room for 7"));
+        assert_matches!(&error, DeepStackError::Panicked(said) if said == "no room for 7");
         assert_eq!(on_a_deep_stack(|| 8).unwrap(), 8);
     }
 }

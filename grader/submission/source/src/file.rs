@@ -135,9 +135,9 @@ fn too_deep(path: &str, place: Span) -> SyntaxError {
 
 /// Derives a file's module path from its file path.
 pub fn module_of(path: &str) -> Vec<String> {
-    let inner = path.strip_prefix("src/").unwrap_or(path);
-    let inner = inner.strip_suffix(".rs").unwrap_or(inner);
-    let inner = inner.strip_suffix("/mod").unwrap_or(inner);
+    let inner = path.trim_prefix("src/");
+    let inner = inner.trim_suffix(".rs");
+    let inner = inner.trim_suffix("/mod");
     if inner == "lib" || inner == "mod" {
         return Vec::new();
     }

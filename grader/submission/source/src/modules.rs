@@ -101,7 +101,7 @@ fn folder_of(path: &str) -> String {
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
     match name {
         "lib.rs" | "mod.rs" => folder.to_owned(),
-        _ => path.strip_suffix(".rs").unwrap_or(path).to_owned(),
+        _ => path.trim_suffix(".rs").to_owned(),
     }
 }
 

@@ -36,7 +36,7 @@ pub fn names_of_tests(suite: &Files) -> Vec<String> {
         let stream: TokenStream = text.parse().unwrap_or_default();
         let tokens: Vec<_> = stream.into_iter().collect();
         let mut is_test = false;
-        for pair in tokens.windows(2) {
+        for pair in tokens.array_windows() {
             match pair {
                 [TokenTree::Punct(mark), TokenTree::Group(attribute)] if mark.as_char() == '#' => {
                     is_test |= path_ends_in_test(attribute);

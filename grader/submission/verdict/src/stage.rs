@@ -92,7 +92,7 @@ impl Staged {
     /// Returns the path within the student's crate, if `path` from a compiler message or a panic
     /// refers to a student's file.
     pub(crate) fn student_file(path: &str) -> Option<&str> {
-        let path = path.strip_prefix("./").unwrap_or(path);
+        let path = path.trim_prefix("./");
         path.starts_with("src/").then_some(path)
     }
 }

@@ -1,5 +1,7 @@
 //! Explores every order of the first election, with correct and with faulty voters.
 
+use std::assert_matches;
+
 use super::election::{Bug, RULE, elections_only, has_leader, one_leader_a_term, voters};
 use super::toys::{assert_has, count_events, ensure, steps};
 use crate::{Bounds, Coverage, Failure, Origin, What};
@@ -19,7 +21,7 @@ fn no_order_of_the_first_election_makes_two_leaders_in_a_term() {
 #[test]
 fn voting_twice_is_found_and_shrunk_to_the_shortest_schedule() {
     let failure = first_election(Bug::VotesTwice, Bounds::new()).expect_err("it votes twice");
-    assert!(matches!(failure.origin, Origin::Schedule(number) if number >= 1));
+    assert_matches!(failure.origin, Origin::Schedule(number) if number >= 1);
     assert!(failure.message.contains("both led term 1"), "{failure}");
     assert!(failure.size_before >= 6 && failure.reruns > 3, "{failure}");
     // Two timers, two requests to the same voter, two grants.

@@ -1,5 +1,6 @@
 //! Each kind of test finds the mistake that it exists for.
 
+use std::assert_matches;
 use std::cell::RefCell;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::sync::{Arc, Barrier, Mutex};
@@ -22,8 +23,9 @@ fn only_swarm_runs_repeat_a_rare_call_thirty_times() {
     let calls = || vec(prop_oneof![9 => Just("put"), 1 => Just("delete")], 30);
     let runs = drawn(calls());
     let first = runs.iter().position(|run| *run == ["delete"; 30]);
-    assert!(
-        matches!(first, Some(600..800)),
+    assert_matches!(
+        first,
+        Some(600..800),
         "run {first:?}, expected one of 600 to 799"
     );
     assert_eq!(runs, drawn(calls()), "the same seed gives the same runs");

@@ -1,6 +1,7 @@
 //! `grpc-service` against other implementations of gRPC: `grpcurl`, and Python's grpcio on both
 //! sides.
 
+use std::assert_matches;
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::Command;
@@ -166,11 +167,9 @@ fn calls_grpcio() -> Result<(), Failed> {
     assert_eq!(answering()?, both, "two servers take turns");
 
     let missing = call("missing");
-    assert!(
-        matches!(
+    assert_matches!(
             &missing,
-            Err(ClientError::GrpcError(status)) if status.message() == "no such task"
-        ),
+            Err(ClientError::GrpcError(status)) if status.message() == "no such task",
         "the error of a server arrives: {missing:?}"
     );
 

@@ -31,7 +31,7 @@ pub fn http_get(url: &str) -> Option<String> {
 pub fn output(command: &mut Command) -> Result<(bool, String), Failed> {
     let output = command.output()?;
     let text = [output.stdout, output.stderr].concat();
-    let text = String::from_utf8_lossy(&text).into_owned();
+    let text = String::from_utf8_lossy_owned(text);
     Ok((output.status.success(), text))
 }
 

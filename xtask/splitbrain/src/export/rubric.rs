@@ -135,7 +135,7 @@ fn refuse_unused_specs(
                  course's weights",
                 file.display(),
                 rules.display(),
-                file.strip_prefix(&folder).unwrap_or(&file)
+                file.trim_prefix(&folder)
             )));
         }
     }

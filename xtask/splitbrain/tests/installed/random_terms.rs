@@ -6,6 +6,7 @@
 
 mod pushes;
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 use std::ops::Range;
@@ -331,7 +332,7 @@ impl Term {
         let term = format!("--class {folder}/class.toml");
         let grade = |words: &str| {
             let output = school.run(&format!("grade {words}"));
-            assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+            assert_matches!(output.status.code(), Some(0 | 1), "{output:?}");
         };
         for (exercise, age) in order {
             let download = format!("{folder}/{exercise}-{age}");
@@ -390,7 +391,7 @@ impl Term {
 /// Computes the final marks, and returns the points of the students whose mark is final.
 fn final_points(school: &School, folder: &str) -> Points {
     let output = school.run(&format!("grade --class {folder}/class.toml --final"));
-    assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+    assert_matches!(output.status.code(), Some(0 | 1), "{output:?}");
     let columns = ["name", "mark", "quorum (of 100)", "leases (of 100)"];
     let mut points = Points::new();
     for row in school.rows(&format!("{folder}/results/marks.csv"), &columns) {

@@ -120,7 +120,7 @@ pub fn check(
     }
     let random = run(&program, &[], is_obsolete)?;
     stories.all_pass = random.has_passed;
-    if !random.has_passed && !is_obsolete() {
+    if !random.has_passed {
         let report = excerpt::message(&random.report.join("\n"), MAX_REPORT_LINES);
         stories.notes.push(format!(
             "A run with random faults fails (cargo xtask replay {}):\n{report}",
@@ -167,6 +167,7 @@ fn run(program: &Program, arguments: &[&str], is_obsolete: IsObsolete<'_>) -> Re
     let finished = program
         .execute(is_obsolete)
         .map_err(|error| not_run(&program, &error))?;
+    super::stop_if(is_obsolete)?;
     let Conclusion { facts, report } = Conclusion::of_output(&finished.output);
     let mut lines: Vec<String> = report.lines().map(excerpt::line).collect();
     if !finished.has_ended {

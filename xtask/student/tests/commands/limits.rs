@@ -2,6 +2,8 @@
 
 use std::fs::File;
 
+use course::WhoseFault;
+
 use crate::workspace::{NODES, Workspace};
 
 const LOG: &str = "progress/log.jsonl";

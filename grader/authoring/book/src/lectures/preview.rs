@@ -63,7 +63,7 @@ fn slots(deck: &str) -> Vec<Slot<'_>> {
     }
 
     // The markers must be neighbours, or a forgotten end marker would swallow the next slides.
-    let slots = comments.windows(3).filter_map(|window| match window {
+    let slots = comments.array_windows().filter_map(|window| match window {
         [(comment, _), (START, start), (END, end)] => Some(Slot {
             comment,
             range: start.end..end.start,

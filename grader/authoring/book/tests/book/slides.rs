@@ -83,7 +83,7 @@ fn print_each_edition(browser: &mut Browser) {
 
     let pdf = browser.call("Page.printToPDF", json!({ "preferCSSPageSize": true }));
     let pdf = BASE64_STANDARD.decode(pdf["data"].as_str().unwrap());
-    let pdf = String::from_utf8_lossy(&pdf.unwrap()).into_owned();
+    let pdf = String::from_utf8_lossy_owned(pdf.unwrap());
     let pages = browser.eval("document.querySelectorAll('.page:not(:has(figure))').length");
     assert_eq!(pages, pdf.matches("/Type /Page\n").count());
 }

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use course::WhoseFault;
 use texts::concepts::ConceptsError;
 
 use super::name::NameError;
@@ -42,9 +43,8 @@ pub enum ScaffoldError {
     },
 }
 
-impl ScaffoldError {
-    /// Whether the error is in the caller's request, and not in the course.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for ScaffoldError {
+    fn is_usage(&self) -> bool {
         matches!(self, Self::Name(_) | Self::Taken { .. })
     }
 }

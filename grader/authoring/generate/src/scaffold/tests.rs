@@ -1,6 +1,7 @@
+use std::assert_matches;
 use std::process::Command;
 
-use course::Course;
+use course::{Course, WhoseFault};
 use mutation::mutant;
 use source_checks::contract::Contract;
 use test_support::files::Folder;
@@ -230,8 +231,7 @@ fn nothing_is_overwritten() {
     let (_folder, course) = course();
     write(course.root(), "spec/vote-count.contract.rs", "mine");
     let error = new(&course, "vote-count").unwrap_err();
-    assert!(
-        matches!(&error, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs"))
+    assert_matches!(&error, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs")
     );
     assert!(!course.folder_of("vote-count").exists());
     write(course.root(), "crates/leader-lease/notes.md", "mine");

@@ -54,7 +54,7 @@ fn writing_order(path: &Path, root: &Path) -> usize {
         "/mutants/",
     ];
     // The checkout itself may be in a folder called `src`.
-    let path = path.strip_prefix(root).unwrap_or(path);
+    let path = path.trim_prefix(root);
     let path = path.to_string_lossy().replace('\\', "/");
     ORDER
         .iter()

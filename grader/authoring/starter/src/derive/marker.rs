@@ -22,7 +22,7 @@ impl<'a> Marker<'a> {
             "end solution" => Some(Self::End),
             comment => {
                 let code = comment.strip_prefix("starter:")?;
-                Some(Self::Starter(code.strip_prefix(' ').unwrap_or(code)))
+                Some(Self::Starter(code.trim_prefix(' ')))
             }
         }
     }

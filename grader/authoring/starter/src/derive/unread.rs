@@ -31,10 +31,10 @@ fn fields_read(text: &str) -> Vec<String> {
         .map(|token| &text[token.range.clone()]);
     let words: Vec<&str> = words.collect();
     words
-        .windows(2)
-        .filter(|pair| pair[0] == ".")
+        .array_windows()
+        .filter(|[before, _]| *before == ".")
         // In `self.0.1`, the lexer reads `0.1` as one token.
-        .flat_map(|pair| pair[1].split('.').map(str::to_owned))
+        .flat_map(|[_, field]| field.split('.').map(str::to_owned))
         .collect()
 }
 

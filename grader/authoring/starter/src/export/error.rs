@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use course::CourseError;
+use course::{CourseError, WhoseFault};
 use source_checks::contract::ContractError;
 
 use super::leak::Leak;
@@ -85,10 +85,8 @@ pub enum ExportError {
     },
 }
 
-impl ExportError {
-    /// Whether the user's arguments or input caused the error, rather than the course or the
-    /// machine.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for ExportError {
+    fn is_usage(&self) -> bool {
         if let Self::Update { error, .. } = self {
             return error.kind() == std::io::ErrorKind::FileTooLarge;
         }

@@ -1,7 +1,8 @@
+use std::assert_matches;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use course::Course;
+use course::{Course, WhoseFault};
 use formats::exported::Record;
 use test_support::files::Folder;
 use test_support::fixtures::{run, write};
@@ -278,7 +279,7 @@ fn a_dependency_that_students_do_not_get_is_an_error() {
         let manifest = format!("{MANIFEST}\n[dependencies]\n{line}\n");
         write(course.root(), "crates/quorum/Cargo.toml", &manifest);
         let error = exported(&course, starter(STARTER)).unwrap_err();
-        assert!(matches!(error, ExportError::Manifest(_)), "{error}");
+        assert_matches!(error, ExportError::Manifest(_), "{error}");
         assert!(
             error.to_string().contains("`testbed`") && !error.is_usage(),
             "{error}"
@@ -299,8 +300,7 @@ fn a_package_of_the_students_commands_that_is_missing_is_named() {
 fn a_starter_that_reveals_the_solution_is_an_error() {
     let (_folder, course) = course();
     let error = exported(&course, starter(REFERENCE)).unwrap_err();
-    assert!(
-        matches!(&error, ExportError::Leak(leak) if leak.line == 12),
+    assert_matches!(&error, ExportError::Leak(leak) if leak.line == 12,
         "{error}"
     );
     assert!(!error.is_usage());
@@ -369,7 +369,7 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
     );
     check_destination(&course, &inside("target/students"), Ok(()));
     let error = export(&course, &[], &to("full")).unwrap_err();
-    assert!(matches!(error, ExportError::Destination { .. }), "{error}");
+    assert_matches!(error, ExportError::Destination { .. }, "{error}");
     assert_eq!(elsewhere.read("full/notes.txt"), "mine");
     assert_eq!(std::fs::read_dir(to("full")).unwrap().count(), 1);
 }
@@ -400,7 +400,7 @@ fn a_write_neither_replaces_nor_removes_existing_files() {
     let to = |path: &str| elsewhere.path().join(path);
     let files = test_support::fixtures::files(&[("a", "1"), ("a/b", "2")]);
     let error = destination::write(&to("missing/../work"), &files).unwrap_err();
-    assert!(matches!(error, ExportError::Destination { .. }), "{error}");
+    assert_matches!(error, ExportError::Destination { .. }, "{error}");
     assert_eq!(elsewhere.read("work/a"), "mine");
 }
 
@@ -415,7 +415,7 @@ fn a_write_that_fails_leaves_the_folder_as_it_was() {
             std::fs::create_dir(&to).unwrap();
         }
         let error = destination::write(&to, &files).unwrap_err();
-        assert!(matches!(error, ExportError::Write { .. }), "{error}");
+        assert_matches!(error, ExportError::Write { .. }, "{error}");
         assert_eq!(to.exists(), there);
         assert!(!to.join("a").exists());
     }
@@ -453,8 +453,7 @@ fn a_hint_that_names_a_hidden_test_keeps_the_tools_from_being_exported() {
         &SPEC.replace("\"count\"", "\"see votes::half\""),
     )])
     .unwrap_err();
-    assert!(
-        matches!(&error, ExportError::Leak(leak) if leak.path == "tools/course.json"),
+    assert_matches!(&error, ExportError::Leak(leak) if leak.path == "tools/course.json",
         "{error}"
     );
 }

@@ -266,7 +266,7 @@ fn unused_spec(setup: &Setup, name: &str) -> Option<String> {
          `spec = {:?}` under [exercises.{name}] in {}, and grade `{name}` again. Otherwise, move \
          it to another folder.",
         file.display(),
-        file.strip_prefix(&folder).unwrap_or(&file),
+        file.trim_prefix(&folder),
         rules.path().display()
     ))
 }

@@ -1,5 +1,6 @@
 //! A class with one copy in it, compared by the real detector.
 
+use std::assert_matches;
 use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -217,7 +218,7 @@ fn a_folder_with_other_files_is_not_replaced() {
     hand_in(&class, "bob", &files);
     hand_in(&to, "vector-clock", &files);
     let error = compare("vector-clock", &class).unwrap_err();
-    assert!(matches!(error, SimilarError::Occupied(_)), "{error}");
+    assert_matches!(error, SimilarError::Occupied(_), "{error}");
     assert!(
         to.join("vector-clock/src/lib.rs").is_file(),
         "the instructor's file is still there"

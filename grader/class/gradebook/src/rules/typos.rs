@@ -116,9 +116,9 @@ impl Typo {
 
         // An inline table has several assignments on one line.
         let pieces: Vec<&str> = syntax.split('=').collect();
-        pieces.windows(2).find_map(|pair| {
-            let key = pair[0].rsplit(['{', ',', '.']).next()?;
-            Self::in_assignment(key.trim(), pair[1].trim())
+        pieces.array_windows().find_map(|[before, rest]| {
+            let key = before.rsplit(['{', ',', '.']).next()?;
+            Self::in_assignment(key.trim(), rest.trim())
         })
     }
 

@@ -1,5 +1,7 @@
 //! Tests whom a submission belongs to, as rosters and groups change.
 
+use std::assert_matches;
+
 use platforms::person::{IdKind, Person};
 
 use super::{attempts_of, handed_in, new_gradebook, record};
@@ -56,10 +58,7 @@ fn two_records_are_merged_when_a_roster_links_their_ids() {
     assert_eq!(students[0].person.name, "Ada Example");
     assert_eq!(attempts_of(&book, keys[1]).len(), 1);
     assert_eq!(book.student("ADA@example.org").unwrap().key, keys[1]);
-    assert!(matches!(
-        book.student("bob"),
-        Err(GradebookError::Unknown(_))
-    ));
+    assert_matches!(book.student("bob"), Err(GradebookError::Unknown(_)));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests the gradebook's file: opening it, and undoing changes.
 
+use std::assert_matches;
+
 use super::enrol;
 use crate::{Gradebook, GradebookError};
 
@@ -17,7 +19,7 @@ fn a_foreign_or_newer_file_is_left_alone() {
         .unwrap();
     for path in [&text, &foreign] {
         let error = Gradebook::open(path).unwrap_err();
-        assert!(matches!(error, GradebookError::NotAGradebook(_)), "{error}");
+        assert_matches!(error, GradebookError::NotAGradebook(_), "{error}");
     }
     assert_eq!(std::fs::read_to_string(&text).unwrap(), notes);
 

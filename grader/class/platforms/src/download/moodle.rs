@@ -35,10 +35,7 @@ pub(super) fn read(name: &str) -> Option<Claim> {
     };
     // A student has a folder for each submission plugin, and they all belong together.
     claim.key = owner.to_owned();
-    claim.original_name = original_name
-        .strip_prefix('_')
-        .unwrap_or(original_name)
-        .to_owned();
+    claim.original_name = original_name.trim_prefix('_').to_owned();
     claim.skip_reason = match plugin {
         _ if is_feedback => Some("is feedback, not a submission"),
         "onlinetext" => Some("was typed into Moodle's text field and is not a source file"),

@@ -58,7 +58,7 @@ pub fn is_nothing(id: &str) -> bool {
 
 /// Removes the `.git` in which the name of a bare repository usually ends.
 pub(super) fn without_suffix(name: &str) -> &str {
-    name.strip_suffix(".git").unwrap_or(name)
+    name.trim_suffix(".git")
 }
 
 /// Reduces the name of a repository or of its folder to one spelling.

@@ -235,5 +235,5 @@ fn run(command: &mut Command) -> io::Result<String> {
         let message = String::from_utf8_lossy(&output.stderr);
         return Err(io::Error::other(excerpt(&message)));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(output.stdout))
 }

@@ -68,7 +68,7 @@ pub(super) fn prefix(layout: Layout, feedback: &Feedback) -> Result<String, &'st
 
 /// Checks for an anonymous Canvas file name, such as `anon_Ab12X_99017_lib.rs`.
 fn is_anonymous(name: &str) -> bool {
-    let name = name.strip_prefix("LATE_").unwrap_or(name);
+    let name = name.trim_prefix("LATE_");
     let code = name
         .strip_prefix("anon_")
         .and_then(|rest| rest.split('_').next());

@@ -102,7 +102,7 @@ pub(super) fn is_email(text: &str) -> bool {
 pub(super) fn is_rounded(text: &str) -> bool {
     let parts = text.split_once(['E', 'e']);
     parts.is_some_and(|(digits, power)| {
-        is_number(power.strip_prefix('+').unwrap_or(power))
+        is_number(power.trim_prefix('+'))
             && is_number(&digits.replace(['.', ','], ""))
             && digits.contains(['.', ','])
     })

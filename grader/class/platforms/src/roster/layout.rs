@@ -187,7 +187,7 @@ impl Layout {
                 IdKind::Email => text.trim_start_matches("mailto:"),
                 IdKind::Folder => &text,
                 // Brightspace prefixes ids with `#`.
-                _ => strip_zero_fraction(text.strip_prefix('#').unwrap_or(&text)),
+                _ => strip_zero_fraction(text.trim_prefix('#')),
             };
             // `nan` or `sum` can be a student's login, but then no other row has it.
             let is_own_login = || {

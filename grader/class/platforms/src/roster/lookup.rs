@@ -288,7 +288,7 @@ impl<'a> Lookup<'a> {
             (IdKind::Folder, _) => {
                 let text = normalize(&id.text).to_lowercase();
                 // Gradescope's roster has the submission's number without the prefix.
-                let number = text.strip_prefix("submission_").unwrap_or(&text);
+                let number = text.trim_prefix("submission_");
                 exact
                     .or_else(|| other(IdKind::Folder, number))
                     .or_else(|| self.by_text.get(&text))

@@ -1,5 +1,7 @@
 //! Tables are read as people save them, and written back with nothing changed but what was set.
 
+use std::assert_matches;
+
 use csv::{QuoteStyle, Terminator};
 use platforms::table::{Table, TableError};
 use proptest::prelude::*;
@@ -212,7 +214,7 @@ fn other_files_are_refused_with_the_reason() {
     assert!(message(b"name,id\n\"Ada,2\n\"Cy\",3\n").contains("line 2"));
 
     let missing = Table::read("no/such/file.csv".as_ref()).unwrap_err();
-    assert!(matches!(missing, TableError::File { .. }));
+    assert_matches!(missing, TableError::File { .. });
     assert!(
         missing
             .to_string()

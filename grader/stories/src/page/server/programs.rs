@@ -94,7 +94,7 @@ impl Programs {
         let built = messages
             .map_while(Result::ok)
             .find_map(|it| Some(PathBuf::from(it["executable"].as_str()?)));
-        *simulation = built.ok_or_else(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
+        *simulation = built.ok_or_else(|| String::from_utf8_lossy_owned(output.stderr))?;
         *lock(&self.sources) = Sources::of(&simulation, began);
         Ok(())
     }
@@ -189,7 +189,7 @@ impl Process {
         // The answer is the last line before the end marker.
         let mut lines = VecDeque::new();
         for line in (&mut self.output).split(b'\n') {
-            let line = String::from_utf8_lossy(&line?).into_owned();
+            let line = String::from_utf8_lossy_owned(line?);
             if line == END_OF_ANSWER {
                 let json = lines.pop_back().unwrap_or_default();
                 let printed = lines.into_iter().map(shorten).collect();

@@ -28,7 +28,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
             offset: error.valid_up_to(),
         }
     })?;
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let text = text.trim_prefix('\u{feff}');
     // Rustc converts line endings too, so this keeps our byte positions equal to those in its
     // diagnostics.
     let text = text.replace("\r\n", "\n");

@@ -46,10 +46,9 @@ fn needs_item(body: &str, name: &str, has_a_copy: bool) -> bool {
     let lexed = Lexed::new(body);
     let text = |token: &Token| &body[token.range.clone()];
     let words: Vec<&str> = lexed.tokens().iter().map(text).collect();
-    words.windows(3).any(|window| match window {
+    words.array_windows().any(|window| match window {
         [":", ":", word] => *word == name,
         [_, before, word] => *word == name && *before != "." && !has_a_copy,
-        _ => false,
     })
 }
 

@@ -44,6 +44,8 @@ fn paths_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use test_support::files::Folder;
 
     use super::{MutantError, load_folder};
@@ -63,11 +65,9 @@ mod tests {
         let (mutants, errors) = load_folder(folder.path());
         let names: Vec<_> = mutants.iter().map(|mutant| mutant.name.as_str()).collect();
         assert_eq!(names, ["late", "late-vote"]);
-        assert!(
-            matches!(
-                errors[..],
-                [MutantError::Header { .. }, MutantError::NotAPatch { .. }]
-            ),
+        assert_matches!(
+            errors[..],
+            [MutantError::Header { .. }, MutantError::NotAPatch { .. }],
             "{errors:?}"
         );
     }

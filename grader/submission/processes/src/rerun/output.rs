@@ -75,7 +75,7 @@ impl Transcript {
     /// Parses a test's `output`. `crates` is the folder of the student's crates, as it appears in
     /// backtraces.
     pub fn read(output: &str, crates: &Path) -> Self {
-        let output = output.strip_prefix("\nrunning 1 test\n").unwrap_or(output);
+        let output = output.trim_prefix("\nrunning 1 test\n");
         let output = output
             .split(".\ntest result: ok. ")
             .next()

@@ -230,7 +230,7 @@ fn read_tail(pipe: impl Read) -> String {
             bytes.drain(..bytes.len() - KEPT_BYTES);
         }
     }
-    String::from_utf8_lossy(&bytes).into_owned()
+    String::from_utf8_lossy_owned(bytes)
 }
 
 #[cfg(test)]

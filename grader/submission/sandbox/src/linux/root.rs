@@ -108,7 +108,7 @@ fn leave_old_root() -> Result<(), Trouble> {
 }
 
 fn relative_to_root(path: &Path) -> PathBuf {
-    path.strip_prefix("/").unwrap_or(path).to_owned()
+    path.trim_prefix("/").to_owned()
 }
 
 fn place_link(path: &Path, target: &Path) -> Result<(), Trouble> {

@@ -126,7 +126,7 @@ fn ask(linker: &Path, flag: &str) -> String {
 fn output_of(command: &mut Command) -> String {
     match command.env("LC_ALL", "C").stdin(Stdio::null()).output() {
         Ok(output) if output.status.success() => {
-            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
+            String::from_utf8_lossy_owned([output.stdout, output.stderr].concat())
         }
         _ => String::new(),
     }

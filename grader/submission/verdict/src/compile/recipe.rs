@@ -262,8 +262,10 @@ fn search_folders(arguments: &[String]) -> Vec<PathBuf> {
 
 /// Returns the value that follows each occurrence of `flag`.
 fn values_of<'a>(flag: &'a str, arguments: &'a [String]) -> impl Iterator<Item = &'a str> {
-    let pairs = arguments.windows(2).filter(move |pair| pair[0] == flag);
-    pairs.map(|pair| pair[1].as_str())
+    let pairs = arguments
+        .array_windows()
+        .filter(move |[name, _]| name == flag);
+    pairs.map(|[_, value]| value.as_str())
 }
 
 #[cfg(test)]

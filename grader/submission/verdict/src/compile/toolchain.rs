@@ -94,10 +94,10 @@ fn query_rustc(arguments: &[&str]) -> Result<String, CompileError> {
         .output()
         .map_err(|error| CompileError::NoToolchain(error.to_string()))?;
     if !output.status.success() {
-        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        let stderr = String::from_utf8_lossy_owned(output.stderr);
         return Err(CompileError::NoToolchain(stderr));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy_owned(output.stdout))
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use course::{Course, CourseError};
+use course::{Course, CourseError, WhoseFault};
 use sandbox::tools::command;
 use source::deep_stack::{DeepStackError, on_a_deep_stack};
 
@@ -36,9 +36,8 @@ pub enum BatchError {
     Reading(#[from] DeepStackError),
 }
 
-impl BatchError {
-    /// Returns whether the user should correct the command, rather than the course or the machine.
-    pub fn is_usage(&self) -> bool {
+impl WhoseFault for BatchError {
+    fn is_usage(&self) -> bool {
         match self {
             Self::Course(error) => matches!(
                 error,

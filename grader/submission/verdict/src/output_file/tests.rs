@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::fs;
 
 use super::{Outlet, OutputFileError};
@@ -6,9 +7,9 @@ use super::{Outlet, OutputFileError};
 fn a_folder_that_is_not_there_is_named_before_anything_is_written() {
     let place = tempfile::tempdir().unwrap();
     let error = Outlet::open(&place.path().join("reprots/ada.md")).unwrap_err();
-    assert!(matches!(error, OutputFileError::NoFolder(folder) if folder.ends_with("reprots")));
+    assert_matches!(error, OutputFileError::NoFolder(folder) if folder.ends_with("reprots"));
     let error = Outlet::open(place.path()).unwrap_err();
-    assert!(matches!(error, OutputFileError::IsFolder(_)));
+    assert_matches!(error, OutputFileError::IsFolder(_));
 }
 
 #[test]

@@ -78,7 +78,7 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
     let mut shown = shown_lines(head);
     if lost > 0 {
         shown.push(format!("… (cut: {lost} characters)"));
-        shown.extend(shown_lines(tail.strip_prefix('\n').unwrap_or(tail)));
+        shown.extend(shown_lines(tail.trim_prefix('\n')));
     }
     shown
 }
@@ -141,7 +141,7 @@ pub fn last_lines(raw: &str) -> Vec<String> {
 
 fn shown_lines(text: &str) -> Vec<String> {
     text.split('\n')
-        .map(|line| guard(&visible(line.strip_suffix('\r').unwrap_or(line))))
+        .map(|line| guard(&visible(line.trim_suffix('\r'))))
         .collect()
 }
 

@@ -160,14 +160,11 @@ impl Suite {
 
 /// Returns the module path of a file in the suite, which is empty for `mod.rs`.
 fn module_of(path: &str) -> String {
-    let inner = path.strip_suffix(".rs").unwrap_or(path);
+    let inner = path.trim_suffix(".rs");
     if inner == "mod" {
         return String::new();
     }
-    inner
-        .strip_suffix("/mod")
-        .unwrap_or(inner)
-        .replace('/', "::")
+    inner.trim_suffix("/mod").replace('/', "::")
 }
 
 struct Reader<'a> {

@@ -12,7 +12,7 @@ use super::listing::{Content, Entry, Listing, Wanted, is_generated_folder, is_te
 pub(super) fn list(folder: &Path, wanted: Wanted) -> Result<Listing, SubmissionError> {
     let mut listing = Listing::named(folder);
     let relative = |path: &Path| {
-        let relative = path.strip_prefix(folder).unwrap_or(path);
+        let relative = path.trim_prefix(folder);
         relative.to_string_lossy().replace('\\', "/")
     };
     let walk = walkdir::WalkDir::new(folder)

@@ -22,7 +22,7 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
         if !seen.insert(path.clone()) {
             continue;
         }
-        let inner = path.strip_prefix("src/").unwrap_or(&path);
+        let inner = path.trim_prefix("src/");
         let place = if path == ROOT_FILE {
             format!("{sources}{root}")
         } else {
@@ -75,10 +75,7 @@ fn check_capitalisation(
     module: &source::DeclaredModule,
 ) -> Result<(), Unusable> {
     let files = module.files();
-    let wanted: Vec<_> = files
-        .iter()
-        .map(|path| path.strip_prefix("src/").unwrap_or(path))
-        .collect();
+    let wanted: Vec<_> = files.iter().map(|path| path.trim_prefix("src/")).collect();
     let exists = |file| listing.entries.contains_key(&format!("{sources}{file}"));
     if wanted.iter().any(exists) {
         return Ok(());

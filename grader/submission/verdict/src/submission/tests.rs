@@ -1,5 +1,6 @@
 //! Tests with submissions as people actually pack and save them.
 
+use std::assert_matches;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -186,7 +187,7 @@ fn of_versions_that_nobody_can_read_what_is_wrong_is_told() {
         ("backup/src/lib.rs", utf_16),
     ];
     let (_scratch, base) = folder("ada", &files);
-    assert!(matches!(unusable(&base), Unusable::Utf16 { .. }));
+    assert_matches!(unusable(&base), Unusable::Utf16 { .. });
 }
 
 #[test]
@@ -226,7 +227,7 @@ fn another_project_beside_the_exercise_is_none_of_its_versions() {
 fn a_path_below_a_source_file_does_not_exist() {
     let (_scratch, base) = folder("one", &[("lib.rs", b"fn a() {}")]);
     let result = read(&base.join("lib.rs/anything"));
-    assert!(matches!(result, Err(SubmissionError::NoSuchPath(_))));
+    assert_matches!(result, Err(SubmissionError::NoSuchPath(_)));
 }
 
 #[test]
@@ -287,10 +288,7 @@ fn a_path_that_does_not_exist_is_no_submission() {
     let (_scratch, base) = folder("there", &[("a.zip", &zip_of(&[("v1/src/lib.rs", b"")]))]);
     for path in [base.join("not"), base.join("a.zip/v2")] {
         let result = read(&path);
-        assert!(
-            matches!(result, Err(SubmissionError::NoSuchPath(_))),
-            "{result:?}"
-        );
+        assert_matches!(result, Err(SubmissionError::NoSuchPath(_)), "{result:?}");
     }
 }
 

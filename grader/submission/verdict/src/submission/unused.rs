@@ -15,7 +15,7 @@ pub(super) fn unused_files(listing: &Listing, candidate: &Candidate, files: &Fil
     let root = format!("{}{}", candidate.sources, candidate.root);
     let used: BTreeSet<String> = files
         .keys()
-        .map(|path| path.strip_prefix("src/").unwrap_or(path))
+        .map(|path| path.trim_prefix("src/"))
         .map(|path| format!("{}{path}", candidate.sources))
         .chain([root.clone()])
         .collect();

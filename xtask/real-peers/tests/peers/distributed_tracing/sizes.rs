@@ -1,5 +1,6 @@
 //! Batches and spans that exceed what servers accept with their default settings.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use distributed_tracing::{
@@ -28,8 +29,7 @@ pub fn large_batch<B: Backend>() -> Result<(), Failed> {
     let expected: BTreeSet<String> = spans.iter().map(|span| span.span_id.0.clone()).collect();
     spans.insert(9, span_with(5 * MIB));
     let result = backend.exporter().export(spans).map_err(|error| error.0);
-    assert!(
-        matches!(&result, Err(text) if text.starts_with("export refused")),
+    assert_matches!(&result, Err(text) if text.starts_with("export refused"),
         "expected a refusal that is not retried, got {result:?}"
     );
     eventually("all spans but the oversized one", || {

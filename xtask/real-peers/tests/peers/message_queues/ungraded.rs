@@ -1,5 +1,6 @@
 //! Tests ungraded behaviour of the reference: lost data, alarms, refusals and rebalances.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use libtest_mimic::Failed;
@@ -110,8 +111,7 @@ pub async fn kafka_refusals() -> Result<(), Failed> {
         let mut worker = worker(&queue).await?;
         for wait in [WAIT, Duration::ZERO] {
             let next = worker.next(wait).await;
-            assert!(
-                matches!(&next, Err(QueueError::Broker(reason)) if reason.contains(name)),
+            assert_matches!(&next, Err(QueueError::Broker(reason)) if reason.contains(name),
                 "next({wait:?}) returned {next:?}, expected the error {name}"
             );
         }
@@ -119,8 +119,9 @@ pub async fn kafka_refusals() -> Result<(), Failed> {
         cluster.clear_request_errors(request);
         while !matches!(worker.next(PAUSE).await, Ok(Some(_))) {}
         let next = worker.next(Duration::ZERO).await;
-        assert!(
-            matches!(next, Ok(None)),
+        assert_matches!(
+            next,
+            Ok(None),
             "next returned {next:?} after a record, expected Ok(None): {name} has ended"
         );
     }

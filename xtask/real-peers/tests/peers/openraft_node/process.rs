@@ -121,7 +121,7 @@ async fn answer(node: &RaftNode, line: &str) -> String {
             format!("{written:?}")
         }
         ["get", key] => match node.client_read(key).await {
-            Ok(value) => String::from_utf8_lossy(&value.unwrap_or_default()).into_owned(),
+            Ok(value) => String::from_utf8_lossy_owned(value.unwrap_or_default()),
             Err(error) => format!("Err({error})"),
         },
         ["form", ref addrs @ ..] => {

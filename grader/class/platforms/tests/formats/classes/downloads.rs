@@ -1,5 +1,7 @@
 //! Tests each platform's naming scheme for downloads.
 
+use std::assert_matches;
+
 use platforms::download::{Download, DownloadError, HandIn, Options, Platform, open};
 use platforms::feedback::{Feedback, Layout};
 use platforms::person::{IdKind, Person};
@@ -350,10 +352,7 @@ fn logins_follow_the_prefix_of_repositories() {
             "cs1-hw1 does not begin with `cs1-hw1-`"
         );
         let error = open(&fixture.path, &with_prefix("cs2-")).unwrap_err();
-        assert!(
-            matches!(error, DownloadError::PrefixUnknown { .. }),
-            "{error}"
-        );
+        assert_matches!(error, DownloadError::PrefixUnknown { .. }, "{error}");
     });
 }
 
@@ -525,7 +524,7 @@ fn a_submission_that_gradescope_lists_without_files_is_not_forgotten() {
         let bo = &download.hand_ins[1];
         assert_eq!(ids(bo), ["Email:bo@example.org"]);
         let error = bo.lay_out(None, &fixture.scratch()).unwrap_err();
-        assert!(matches!(error, DownloadError::HandInMissing(_)), "{error}");
+        assert_matches!(error, DownloadError::HandInMissing(_), "{error}");
     });
 }
 
@@ -538,7 +537,7 @@ fn a_link_in_place_of_a_submission_is_refused() {
     assert_eq!(fixture.open().unwrap().left_aside.len(), 1);
     link("Bo_2_assignsubmission_file");
     let error = fixture.open().unwrap_err();
-    assert!(matches!(error, DownloadError::Link(_)), "{error}");
+    assert_matches!(error, DownloadError::Link(_), "{error}");
 }
 
 #[cfg(unix)]
@@ -566,8 +565,7 @@ fn a_clone_without_the_graded_branch_names_the_one_that_it_has() {
     let history = download.hand_ins[0].history.as_ref().unwrap();
     let review = history.review();
     let found: Vec<String> = review.work.iter().map(|it| history.describe(it)).collect();
-    assert!(
-        matches!(&found[..], [only] if only.contains("on `master` is not in the log")),
+    assert_matches!(&found[..], [only] if only.contains("on `master` is not in the log"),
         "{found:?}"
     );
 }

@@ -1,5 +1,7 @@
 //! Tests that damaged, oversized or malicious files do not affect the rest of the class.
 
+use std::assert_matches;
+
 use platforms::download::DownloadError;
 
 use super::support::{Fixture, files_below, left_aside, zip_of};
@@ -60,10 +62,7 @@ fn a_damaged_file_harms_its_own_hand_in_only() {
     let [Ok(_), Err(error), Ok(cy)] = &*results else {
         panic!("{results:?}");
     };
-    assert!(
-        matches!(error, DownloadError::HandInDamaged { .. }),
-        "{error}"
-    );
+    assert_matches!(error, DownloadError::HandInDamaged { .. }, "{error}");
     assert!(
         error
             .to_string()

@@ -109,7 +109,7 @@ pub fn files_below(path: &Path) -> Vec<String> {
                 inner if inner.as_os_str().is_empty() => path.file_name().unwrap().into(),
                 inner => inner.to_owned(),
             };
-            let content = String::from_utf8_lossy(&fs::read(entry.path()).unwrap()).into_owned();
+            let content = String::from_utf8_lossy_owned(fs::read(entry.path()).unwrap());
             format!("{}: {content}", name.display())
         })
         .collect()

@@ -1,5 +1,7 @@
 //! Tests filling in Blackboard's and Brightspace's gradebooks, and reading maximum points.
 
+use std::assert_matches;
+
 use platforms::grades::{Assignment, FillError, fill, maximum};
 use platforms::person::IdKind;
 use platforms::table::Table;
@@ -37,10 +39,10 @@ fn blackboards_column_is_known_by_its_number() {
         maximum(&table(), Some(&Assignment::new("Homework 2"))).unwrap(),
         Some(10.0)
     );
-    assert!(matches!(
+    assert_matches!(
         fill(table(), Some(&Assignment::new("Total")), &grades),
         Err(FillError::NoAssignment { .. })
-    ));
+    );
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn compile_as(kind: &str, submission: &str) -> (Vec<String>, String) {
         .arg(&root)
         .output()
         .expect("rustc is there where cargo is");
-    let text = String::from_utf8_lossy(&output.stderr).into_owned();
+    let text = String::from_utf8_lossy_owned(output.stderr);
     let item_of = |error: &str| {
         let (_, place) = error.split_once("probes.rs:")?;
         let line = place.split(':').next()?.parse().ok()?;

@@ -103,7 +103,7 @@ pub(crate) fn code_and_columns_before(code: &str, column: u32) -> (String, Optio
 /// Works like [`sanitize::line`], but keeps the end of the text intact, so that the caret lines up.
 fn visible_start(start: &str) -> String {
     let shown = sanitize::line(&format!("{start}|"));
-    shown.strip_suffix('|').unwrap_or(&shown).to_owned()
+    shown.trim_suffix('|').to_owned()
 }
 
 #[cfg(test)]
