@@ -40,7 +40,8 @@ fn a_failure_in_a_long_history_is_shrunk_to_the_steps_that_matter() {
         }
     };
     let cause = std::panic::catch_unwind(|| for_histories(1, draw, play)).unwrap_err();
-    let expected = "a rule broke\nin the run with seed 0\n  \"settings\"\n  step 7\n  step 2900";
+    let expected = "a rule broke\nin the run with seed 0\n  \"settings\"\n  step 7\n  step 2900\n\
+                    To repeat only this run, set SPLITBRAIN_RUN=0.";
     assert_eq!(cause.downcast_ref::<String>().unwrap(), expected);
 }
 
@@ -60,9 +61,47 @@ fn threads_play_each_history_once_and_report_the_one_that_fails() {
         _ => Ok(()),
     };
     let cause = std::panic::catch_unwind(|| for_histories_in_real_time(100, digits, play));
-    let expected = "a rule broke\nin the run with seed 60\n  100";
+    let expected = "a rule broke\nin the run with seed 60\n  100\nTo repeat only this run, set SPLITBRAIN_RUN=60.";
     assert_eq!(
         cause.unwrap_err().downcast_ref::<String>().unwrap(),
         expected
+    );
+}
+
+#[test]
+fn settings_and_names_are_shrunk_as_far_as_the_failure_allows() {
+    let draw = |run: &Run| {
+        let names: Vec<&str> = (0..run.number(2..=9))
+            .map(|_| run.pick(&["a", "Zoë", "x y"]))
+            .collect();
+        let settings = (run.setting(100), run.chance(90), names);
+        let steps = run.history(40, || run.number(0..=settings.2.len() - 1));
+        (settings, steps)
+    };
+    let play = |(timeout, _, names): &(u64, bool, Vec<&str>), steps: &[usize], _: &Run| {
+        // The steps always fit the settings.
+        let used: Vec<&str> = steps.iter().map(|node| names[*node]).collect();
+        match *timeout < 100 && used.len() > 1 {
+            true => Err("a rule broke".to_owned()),
+            false => Ok(()),
+        }
+    };
+    let cause = std::panic::catch_unwind(|| for_histories(30, draw, play)).unwrap_err();
+    let message = cause.downcast_ref::<String>().unwrap();
+    assert!(message.contains("0, false, [\"a\", \"a\"])"), "{message}");
+}
+
+#[test]
+fn a_history_that_panics_is_shrunk_to_the_same_panic() {
+    let draw = |_: &Run| ((), (0..500).collect());
+    let play = |(): &(), steps: &[u32], _: &Run| {
+        assert!(steps.contains(&0), "another panic");
+        assert!(!steps.contains(&300), "the panic after {steps:?}");
+        Ok(())
+    };
+    let cause = std::panic::catch_unwind(|| for_histories(1, draw, play)).unwrap_err();
+    assert_eq!(
+        cause.downcast_ref::<String>().unwrap(),
+        "the panic after [0, 300]"
     );
 }

@@ -34,7 +34,13 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     check_campaign(course, name, report);
     hints::check(course, exercise, report);
 
-    for folder in ["hidden", "public", SIMULATION] {
+    for folder in [
+        "hidden",
+        "public",
+        SIMULATION,
+        "syllabus/hidden",
+        "syllabus/public",
+    ] {
         for cycle in cycles::in_folder(&exercise.folder.join(folder)) {
             report.breach(Check::Modules, folder, cycle.to_string());
         }

@@ -171,11 +171,13 @@ fn add_loss<'a>(blocks: &mut Vec<String>, row: &'a Row, shown_failures: &mut Sho
         row.points,
         row.max
     ));
-    blocks.push(format!(
-        "Handout, \"{}\": {}",
-        prose(&row.passage),
-        prose_with_code(&row.expect)
-    ));
+    blocks.push(words::other_rule(row).unwrap_or_else(|| {
+        format!(
+            "Handout, \"{}\": {}",
+            prose(&row.passage),
+            prose_with_code(&row.expect)
+        )
+    }));
     for reason in shown_failures.reasons(row) {
         match reason {
             Reason::Remark(remark) => blocks.push(prose_with_code(&remark)),

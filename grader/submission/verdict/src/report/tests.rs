@@ -5,7 +5,7 @@ mod hostile;
 mod readers;
 mod stored;
 
-use spacetime::failure::Record;
+use spacetime::failure::{Kind, Record};
 
 use hostile::nasty;
 
@@ -30,6 +30,26 @@ fn check(report: &str, texts: &[&str]) {
     for text in texts {
         let text: String = text.split([' ', '│']).collect();
         assert!(joined.contains(&text), "`{text}` is missing in:\n{report}");
+    }
+}
+
+#[test]
+fn a_report_refers_to_the_rule_that_broke_and_not_to_the_criterion() {
+    let mut verdict = samples::passed();
+    let row = &mut verdict.criteria[0];
+    row.passage = "1.11 Replacing a member".to_owned();
+    row.points = crate::score::Points::ZERO;
+    for (message, expected) in [
+        (
+            "A key has too few replicas. (1.6)",
+            "is in section 1.6 of the handout",
+        ),
+        ("A key has moved. (1.6, 1.11)", "1.11 Replacing a member"),
+    ] {
+        verdict.criteria[0].tests[0].fail(Status::Failed, Kind::WrongValue, message);
+        for format in [Format::Terminal, Format::Markdown, Format::Html] {
+            check(&shown_as(format, &verdict), &[expected]);
+        }
     }
 }
 

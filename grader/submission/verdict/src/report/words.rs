@@ -1,9 +1,13 @@
 //! The wording that all report formats share.
 
+use formats::catalogue::section_number;
+use formats::citation::cited_sections;
 use formats::spec::Credit;
 
 use super::sanitize;
-use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict, VersionNote};
+use crate::score::{
+    FailureKind, Outcome, Place, Points, Row, Status, TestResult, Verdict, VersionNote,
+};
 
 pub use crate::score::sentence;
 
@@ -216,9 +220,40 @@ pub(crate) fn passed_tests(row: &Row) -> String {
     }
 }
 
-/// Quotes the handout's rule that the tests of `row` check, with the heading of its section.
+/// Quotes the handout's rule that the tests of `row` check, with the heading of its section, unless
+/// they have seen [another](other_rule) broken.
 pub(super) fn passage(row: &Row) -> String {
-    sanitize::long_line(&format!("Handout, \"{}\": {}", row.passage, row.expect))
+    let own = || sanitize::long_line(&format!("Handout, \"{}\": {}", row.passage, row.expect));
+    other_rule(row).unwrap_or_else(own)
+}
+
+/// Refers to the sections that the failures of `row` cite, if its own is not among them. A random
+/// history checks many rules, but belongs to only one criterion.
+pub(super) fn other_rule(row: &Row) -> Option<String> {
+    const MAX_SECTIONS: usize = 3;
+    let failed = row
+        .tests
+        .iter()
+        .filter(|it| it.failure_kind() == Some(FailureKind::Assertion));
+    let mut sections = Vec::new();
+    for test in failed {
+        let cited = cited_sections(test.message.as_deref().unwrap_or_default());
+        if cited.is_empty() || cited.contains(&section_number(&row.passage)) {
+            return None;
+        }
+        for section in cited {
+            if !sections.contains(&section) && sections.len() < MAX_SECTIONS {
+                sections.push(section);
+            }
+        }
+    }
+    Some(match sections.split_last()? {
+        (only, []) => format!("The rule that broke is in section {only} of the handout."),
+        (last, others) => format!(
+            "The rules that broke are in sections {} and {last} of the handout.",
+            others.join(", ")
+        ),
+    })
 }
 
 /// Returns the note about findings that are not shown.

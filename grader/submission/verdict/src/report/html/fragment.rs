@@ -188,13 +188,14 @@ fn add_heading_of_loss(html: &mut String, row: &Row, heading: u8) {
         row.points,
         row.max
     );
-    add!(
-        html,
-        "<p>{}. Handout, <q>{}</q>: {}</p>",
-        words::passed_tests(row),
-        prose(&row.passage),
-        prose(&row.expect)
-    );
+    let rule = words::other_rule(row).unwrap_or_else(|| {
+        format!(
+            "Handout, <q>{}</q>: {}",
+            prose(&row.passage),
+            prose(&row.expect)
+        )
+    });
+    add!(html, "<p>{}. {rule}</p>", words::passed_tests(row));
 }
 
 /// Adds the names of tests that failed in the same way, followed by their failure.
