@@ -164,30 +164,36 @@ impl Uploads {
                 }
 
                 let exports = Export::among(&download.inputs.rosters, gradebook)?;
-                let Some(export) = exports.into_iter().find(Export::accepts_grades) else {
-                    continue;
-                };
-                let is_shared = is_shared(&export.path, setup);
-                let file = export.path.display();
-                let Some(column) = export.column_of(name, is_shared, setup, gradebook)? else {
-                    found.obstacles.push(format!(
+                // Each section of a class may have its own worksheet.
+                for (number, export) in
+                    (1..).zip(exports.into_iter().filter(Export::accepts_grades))
+                {
+                    let is_shared = is_shared(&export.path, setup);
+                    let file = export.path.display();
+                    let Some(column) = export.column_of(name, is_shared, setup, gradebook)? else {
+                        found.obstacles.push(format!(
                         "To get an upload for {name}, name its assignment in {file} with \
                          `column = \"TITLE\"` under [exercises.{name}] in class.toml. With Moodle, each \
                          exercise needs its own worksheet as the roster."
                     ));
-                    continue;
-                };
-                let maximum = maximum_in(&export.path, column.as_deref(), !rules.has_maximum(name));
-                let problem = match maximum {
-                    Ok(maximum) => other_maximum(&export.path, name, rules, maximum),
-                    Err(error) => Some(error.to_string()),
-                };
-                let to = rules.beside(RESULTS).join(format!("{name}-upload.csv"));
-                match problem {
-                    Some(problem) => found
-                        .obstacles
-                        .push(format!("There is no upload for {name}: {problem}.")),
-                    None => found.uploads.push(upload(export, column, to)),
+                        continue;
+                    };
+                    let maximum =
+                        maximum_in(&export.path, column.as_deref(), !rules.has_maximum(name));
+                    let problem = match maximum {
+                        Ok(maximum) => other_maximum(&export.path, name, rules, maximum),
+                        Err(error) => Some(error.to_string()),
+                    };
+                    let to = rules.beside(RESULTS).join(match number {
+                        1 => format!("{name}-upload.csv"),
+                        _ => format!("{name}-upload-{number}.csv"),
+                    });
+                    match problem {
+                        Some(problem) => found
+                            .obstacles
+                            .push(format!("There is no upload for {name}: {problem}.")),
+                        None => found.uploads.push(upload(export, column, to)),
+                    }
                 }
             }
         }
@@ -214,12 +220,23 @@ impl Uploads {
                 grades: grades_digest(standings),
             };
             let used = gradebook.used_exports(name)?;
-            if !upload.is_requested && used.iter().any(|it| it.export == now.export) {
+            if !upload.is_requested {
+                let is_used = used.iter().any(|it| it.export == now.export);
+                let last = used
+                    .iter()
+                    .rfind(|it| it.export.starts_with(&upload.export.digest));
                 let overwrites = flags.overwrite_all || !flags.overwrite.is_empty();
-                if overwrites || used.last().is_some_and(|last| last.grades != now.grades) {
-                    upload.outcome = Outcome::ExportIsUsed;
+                if !overwrites && last.is_some_and(|it| it.grades == now.grades) {
+                    // A copy has another date, but it is as used as its original.
+                    if !is_used {
+                        gradebook.keep_used_export(name, &now)?;
+                    }
+                    continue;
                 }
-                continue;
+                if is_used {
+                    upload.outcome = Outcome::ExportIsUsed;
+                    continue;
+                }
             }
 
             let before = gradebook.upload_records(name)?;

@@ -168,7 +168,8 @@ impl Kind {
             )),
             Self::OtherDeadline => or_correct(
                 "correct `due` in class.toml. If it is right, correct the platform's deadline, \
-                 download the roster again, and grade with --trust-roster",
+                 download the roster again, and grade with --trust-roster. If the platform has no \
+                 deadline, write `due-on-platform = false` in class.toml",
             ),
             Self::OnPlatform => format!(
                 "enter the points that should count with {set_points}. If the platform is wrong, \

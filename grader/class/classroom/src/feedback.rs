@@ -252,7 +252,7 @@ fn for_members(
             .collect()
     };
     // A member without feedback of their own can still read a shared folder.
-    let is_for_all = layout == Layout::Plain || parts_by_member.len() >= upload.members.len();
+    let is_for_all = parts_by_member.len() >= upload.members.len();
     if is_for_all && others.iter().all(|other| other == first) {
         return for_all(first);
     }

@@ -36,8 +36,8 @@ pub(crate) struct Graded<'a> {
     pub(crate) platform: OnPlatform,
     /// Why all results are out of date, if they are.
     pub(crate) outdated_because: Option<&'static str>,
-    /// Whether the platform is known to have a deadline.
-    pub(crate) has_platform_deadline: bool,
+    /// Whether the rules now select other work than the last run has read.
+    pub(crate) has_other_selection: bool,
     /// Whether some attempts belong to students who are known only by a folder or a number.
     has_nameless: bool,
     /// The tests with which the exercise was last graded.
@@ -81,7 +81,18 @@ impl<'a> Graded<'a> {
 
         // An attempt at the other version is a doubt of its own.
         let wanted = setup.graded_with(name)?;
-        let outdated_because = match gradebook.graded_with()?.get(name) {
+        let used = gradebook.graded_with()?.remove(name);
+        let selections = used.as_ref().and_then(|it| it.selection.as_ref());
+        let has_other_selection =
+            selections
+                .zip(wanted.selection.as_ref())
+                .is_some_and(|(then, now)| {
+                    attempts
+                        .values()
+                        .flatten()
+                        .any(|it| then.differs_on(now, it))
+                });
+        let outdated_because = match used {
             _ if attempts.is_empty() => None,
             None => Some("an early release graded it, and did not record all that a mark needs"),
             Some(used) if used.files != wanted.files => Some("your spec or overlay has changed"),
@@ -95,7 +106,7 @@ impl<'a> Graded<'a> {
             strays: gradebook.strays(name)?,
             closings: gradebook.closings(name)?,
             platform: OnPlatform::read(gradebook, name)?,
-            has_platform_deadline: gradebook.has_platform_deadline(name)?,
+            has_other_selection,
             has_nameless: students
                 .iter()
                 .any(|student| !student.is_named() && attempts.contains_key(&student.key)),

@@ -137,16 +137,17 @@ impl<'a> Opened<'a> {
             ));
         }
 
+        let named_in = |listed: &submission::HandIn| {
+            let named = listed.exercises(known);
+            let wanted = exercises.iter().filter(|it| named.contains(&it.name));
+            wanted.collect()
+        };
         let wanted: Vec<&Exercise> = match &listed {
+            // A commit with only other exercises is from before this one was handed out.
+            Ok(listed) if is_commit && !listed.exercises(known).is_empty() => named_in(listed),
             // If the command names a single exercise, the upload need not name it.
             _ if class.exercises.len() == 1 => exercises.iter().collect(),
-            Ok(listed) => {
-                let named = listed.exercises(known);
-                exercises
-                    .iter()
-                    .filter(|exercise| named.contains(&exercise.name))
-                    .collect()
-            }
+            Ok(listed) => named_in(listed),
             Err(_) => Vec::new(),
         };
         if wanted.is_empty() && !(is_commit && listed.is_ok()) {

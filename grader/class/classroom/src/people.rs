@@ -170,7 +170,6 @@ fn complete(known: &mut Enrolled, other: Enrolled) {
     known.handed_in_at = known.handed_in_at.max(other.handed_in_at);
     known.extended_until = known.extended_until.max(other.extended_until);
     known.is_draft |= other.is_draft;
-    known.is_overdue |= other.is_overdue;
     known.has_submitted |= other.has_submitted;
     known.is_excused |= other.is_excused;
     known.has_points |= other.has_points;

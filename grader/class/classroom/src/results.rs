@@ -138,6 +138,7 @@ impl Results {
                 is_graded: attempted.iter().any(|known| known == name),
                 scale: graded.scale,
                 due: rules.due(name),
+                on_push: rules.git().map(|git| git.on_push).unwrap_or_default(),
                 zone: rules.zone(),
                 changes: Vec::new(),
                 exercise: graded.exercise,

@@ -109,6 +109,7 @@ impl Setup {
             version: self.course.chosen_version(exercise).unwrap_or_default(),
             files: GradedWith::digest(&files),
             seed: self.course.seed_for(exercise).map(str::to_owned),
+            selection: Some(self.rules().selection()),
         })
     }
 

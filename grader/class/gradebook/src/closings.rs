@@ -18,6 +18,9 @@ pub struct Closing {
     pub at: Option<Timestamp>,
     /// The points without any correction, or `None` if there was no submission.
     pub earned: Option<Points>,
+    /// Whether a correction kept a loss through absence or time off the list.
+    #[serde(default)]
+    pub hides_loss: bool,
     /// The digest of the code that counted.
     pub content: Option<String>,
     /// The criteria in which that code had no mark yet.

@@ -37,6 +37,8 @@ pub struct Basis {
     pub on_platform: Option<PlatformGrade>,
     /// The description of a submission that had not been graded.
     pub ungraded: Option<String>,
+    /// The description of a push that did not count, but would have earned more.
+    pub better_push: Option<String>,
     /// The names of the required checks that the student had failed.
     #[serde(default)]
     pub failed_checks: Vec<String>,

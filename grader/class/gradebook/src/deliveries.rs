@@ -28,29 +28,32 @@ pub struct Entered {
     /// The people who could not be identified, each with an explanation for the instructor. Nothing
     /// was recorded for them.
     pub unclear: Vec<(Person, String)>,
-    /// The students on the roster who have a submission that it gives to other people.
-    pub disowned: Vec<Disowned>,
+    /// The submissions on whose authors this roster and an earlier one disagree.
+    pub disputed: Vec<Disputed>,
     /// The students whose code keeps an earlier time than the one that it has in this download.
     pub with_earlier_time: BTreeSet<StudentKey>,
 }
 
-/// A submission that an earlier roster gave to a student, and that the current one does not.
+/// A submission that only one of two rosters gives to a student.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Disowned {
-    /// The student, who still has the submission.
+pub struct Disputed {
+    /// The student, whose attempts stay as the earlier roster had them.
     pub student: StudentKey,
     /// The exercise's package.
     pub exercise: String,
     /// The submission's name in the download.
     pub label: String,
+    /// Whether it is the current roster that has them in the team.
+    pub has_joined: bool,
 }
 
 impl Gradebook {
     /// Records a download in one transaction. `others` are the remaining people on the roster, if
     /// there is a roster.
     ///
-    /// A submission is added for the people whom the download and the roster name. Anyone else who
-    /// has it from an earlier run keeps it, unless the instructor trusts this roster.
+    /// A submission is added for the people whom the download and the roster name. Unless the
+    /// instructor trusts this roster, anyone else who has it from an earlier run keeps it, and a
+    /// student who has joined its team since then does not get it.
     pub fn enter(
         &mut self,
         deliveries: &[Delivery<'_>],
@@ -93,7 +96,7 @@ fn enter(
     // Assign each submission to its owners. `enrolled` has the members in the same order.
     let nameless = nameless_students_json(tx)?;
     let listed: BTreeSet<StudentKey> = enrolled.iter().flatten().copied().collect();
-    let mut disowned = BTreeSet::new();
+    let mut disputed = BTreeSet::new();
     let mut keys = enrolled.iter();
     let mut by_student: BTreeMap<StudentKey, Vec<&HandedIn>> = BTreeMap::new();
     for (delivery, known) in deliveries.iter().zip(known) {
@@ -108,8 +111,14 @@ fn enter(
             (known, true)
         };
         for &owner in &owners {
+            let joined = match contradiction {
+                Contradiction::TrustTheList => Vec::new(),
+                _ => made_before_joining(tx, delivery, owner)?,
+            };
+            let is_theirs = |it: &&HandedIn| joined.iter().all(|of| of.exercise != it.exercise);
             let own = by_student.entry(owner).or_default();
-            own.extend(delivery.handed_in);
+            own.extend(delivery.handed_in.iter().filter(is_theirs));
+            disputed.extend(joined);
         }
         if is_settled && is_named(delivery) {
             let owners_json = serde_json::to_string(&owners).expect("numbers are JSON");
@@ -117,7 +126,7 @@ fn enter(
                 let mut former = former_owners(tx, submission, &owners_json)?;
                 // A roster says nothing about the students whom it omits.
                 former.retain(|it| listed.contains(&it.student));
-                disowned.extend(former);
+                disputed.extend(former);
                 replace_nameless(tx, submission, &owners, &owners_json, &nameless)?;
             }
         }
@@ -132,7 +141,7 @@ fn enter(
         });
     }
     if contradiction == Contradiction::TrustTheList {
-        for it in std::mem::take(&mut disowned) {
+        for it in std::mem::take(&mut disputed) {
             let sql = "DELETE FROM attempt WHERE student = ? AND exercise = ? AND label = ?";
             tx.execute(sql, params![it.student, it.exercise, it.label])?;
         }
@@ -157,7 +166,7 @@ fn enter(
             }
         }
     }
-    entered.disowned = disowned.into_iter().collect();
+    entered.disputed = disputed.into_iter().collect();
     Ok(entered)
 }
 
@@ -238,7 +247,7 @@ fn former_owners(
     tx: &Connection,
     submission: &HandedIn,
     owners_json: &str,
-) -> rusqlite::Result<Vec<Disowned>> {
+) -> rusqlite::Result<Vec<Disputed>> {
     let label = &submission.verdict.submission;
     let mut query = tx.prepare_cached(
         "SELECT student FROM attempt WHERE exercise = ?1 AND label = ?2 \
@@ -247,13 +256,42 @@ fn former_owners(
     )?;
     let values = params![submission.exercise, label, owners_json, submission.content];
     let former = query.query_map(values, |row| {
-        Ok(Disowned {
+        Ok(Disputed {
             student: row.get(0)?,
             exercise: submission.exercise.clone(),
             label: label.clone(),
+            has_joined: false,
         })
     })?;
     former.collect()
+}
+
+/// Finds the submissions in a `delivery` that were recorded for a team while the class had this
+/// `student` outside it.
+fn made_before_joining(
+    tx: &Connection,
+    delivery: &Delivery<'_>,
+    student: StudentKey,
+) -> rusqlite::Result<Vec<Disputed>> {
+    let mut query = tx.prepare_cached(&format!(
+        "SELECT 1 FROM attempt a WHERE exercise = ?1 AND label = ?2 AND content = ?3 \
+         AND handed_in_by IS NOT NULL AND {IS_NAMED} \
+         AND EXISTS (SELECT 1 FROM enrolment WHERE student = ?4 AND exercise = ?1) \
+         AND NOT EXISTS (SELECT 1 FROM attempt WHERE student = ?4 AND exercise = ?1 AND label = ?2)"
+    ))?;
+    let mut found = Vec::new();
+    for it in delivery.handed_in {
+        let label = &it.verdict.submission;
+        if query.exists(params![it.exercise, label, it.content, student])? {
+            found.push(Disputed {
+                student,
+                exercise: it.exercise.clone(),
+                label: label.clone(),
+                has_joined: true,
+            });
+        }
+    }
+    Ok(found)
 }
 
 /// Removes the attempts that a run without a roster recorded for placeholders of the `owners`. They

@@ -35,20 +35,6 @@ impl Gradebook {
         })
     }
 
-    /// Returns whether the platform has called anyone late or overdue, and so has a deadline.
-    pub fn has_platform_deadline(&self, exercise: &str) -> Result<bool, GradebookError> {
-        let sql = "SELECT 1 FROM platform_deadline WHERE exercise = ?1 \
-                   UNION SELECT 1 FROM attempt WHERE exercise = ?1 AND late";
-        let rows: Vec<u8> = self.select(sql, [exercise], |row| row.get(0))?;
-        Ok(!rows.is_empty())
-    }
-
-    /// Records that a roster calls someone overdue.
-    pub fn keep_platform_deadline(&mut self, exercise: &str) -> Result<(), GradebookError> {
-        let sql = "REPLACE INTO platform_deadline VALUES (?)";
-        self.transaction(|tx| tx.execute(sql, [exercise]).map(drop))
-    }
-
     /// Returns the names of all groups that appear in a submission or a roster.
     pub fn groups(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT handed_in_by FROM attempt WHERE handed_in_by IS NOT NULL \

@@ -1,11 +1,16 @@
 //! Describes which of the instructor's settings an exercise's results come from. This is never applied
 //! as a setting. It only shows whether the results still fit `class.toml`.
 
+use std::collections::BTreeMap;
+
 use formats::version::Version;
+use serde::{Deserialize, Serialize};
 use source::Files;
 use verdict::grade::digest_of;
 
-/// What an instructor has chosen for the tests of an exercise.
+use crate::Attempt;
+
+/// What an instructor has chosen for the grading of an exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct GradedWith {
     /// The version of the exercise.
@@ -14,6 +19,29 @@ pub struct GradedWith {
     pub files: Option<String>,
     /// The private seed, if there is one.
     pub seed: Option<String>,
+    /// Which work was read, unless an older format did not record that.
+    pub selection: Option<Selection>,
+}
+
+/// The settings that decide which of the submitted work is read.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Selection {
+    /// The graded branch, if the class uses git.
+    pub branch: Option<String>,
+    /// The entries under `[git.counts]`.
+    pub pushes: BTreeMap<String, String>,
+    /// The entries under `[choose]`.
+    pub folders: BTreeMap<String, String>,
+}
+
+impl Selection {
+    /// Returns whether the `other` settings may select other work than this `attempt`.
+    pub fn differs_on(&self, other: &Self, attempt: &Attempt) -> bool {
+        let label = &attempt.verdict.submission;
+        self.folders.get(label) != other.folders.get(label)
+            || attempt.commit.is_some()
+                && (self.branch != other.branch || self.pushes != other.pushes)
+    }
 }
 
 impl GradedWith {

@@ -363,12 +363,14 @@ UPDATE correction SET replaced = NULL WHERE replaced > points;
 ",
     "
 -- The instructor's settings for an exercise's last run: the version, a digest of their own spec and
--- tests, and the private seed. An exercise with attempts but without a row has to be graded again.
+-- tests, the private seed, and which work was read (JSON). An exercise with attempts but without a row
+-- has to be graded again.
 CREATE TABLE graded_with (
     exercise    TEXT PRIMARY KEY,
     is_syllabus INTEGER NOT NULL,
     files       TEXT,
-    seed        TEXT
+    seed        TEXT,
+    selection   TEXT
 ) STRICT, WITHOUT ROWID;
 
 -- A student's result when the instructor closed the exercise (JSON).
@@ -447,9 +449,6 @@ ALTER TABLE stray DROP COLUMN section;
 ALTER TABLE stray DROP COLUMN downloaded_at;
 ALTER TABLE stray ADD COLUMN label TEXT NOT NULL DEFAULT '';
 ALTER TABLE stray ADD COLUMN source TEXT NOT NULL DEFAULT '';
-
--- The exercises for which a roster has shown that the platform has a deadline.
-CREATE TABLE platform_deadline (exercise TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
 
 -- The lowest cap on the points, which a correction with a sign must not cross.
 ALTER TABLE reported ADD COLUMN cap REAL;

@@ -144,6 +144,7 @@ impl Rules {
                 step: file.step,
                 late: file.late,
                 assume_on_time: file.assume_on_time,
+                due_on_platform: file.due_on_platform,
                 spec: None,
                 syllabus: file.syllabus,
                 overlay: file.overlay,
@@ -291,6 +292,11 @@ impl Rules {
     /// Returns whether a submission counts as it is when its time is unknown or in doubt.
     pub fn assumes_on_time(&self, exercise: &str) -> bool {
         self.setting(exercise, |terms| terms.assume_on_time) == Some(true)
+    }
+
+    /// Returns whether the platform has a deadline for the exercise, as it does unless the rules deny it.
+    pub fn is_due_on_platform(&self, exercise: &str) -> bool {
+        self.setting(exercise, |terms| terms.due_on_platform) != Some(false)
     }
 
     /// Returns the conditions in `exercise` for the student with these `ids`.

@@ -65,21 +65,22 @@ pub fn calculate(attempts: &[Attempt], conditions: &Conditions) -> Calculation {
 ///
 /// Markers should not have to read every attempt. One that they have not marked is therefore
 /// expected to get the same marks as the last that they have. It is expected to get full marks if
-/// there is none, or if it has a newer document.
+/// there is none, or if it has a document that is newer, or that the marked attempt lacks.
 fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Attempt> {
     let marked = attempts.iter().filter(|attempt| attempt.is_marked());
     let last_marked = marked.max_by_key(|attempt| recency(attempt, |_| true));
     let criteria = attempts.first()?.marks.iter().map(|mark| &mark.criterion);
     let full: Vec<HandMark> = criteria.map(HandMark::full).collect();
-    let has_newer_document = |attempt: &Attempt, marked: &Attempt| {
+    let has_unread_document = |attempt: &Attempt, marked: &Attempt| {
         let [own, of_marked] = [attempt, marked].map(|it| recency(it, |_| true));
-        own > of_marked && !["", marked.documents()].contains(&attempt.documents())
+        (own > of_marked || marked.documents().is_empty())
+            && !["", marked.documents()].contains(&attempt.documents())
     };
 
     attempts.iter().max_by_key(|attempt| {
         let marks = match last_marked {
             _ if attempt.is_marked() => &attempt.marks,
-            Some(marked) if !has_newer_document(attempt, marked) => &marked.marks,
+            Some(marked) if !has_unread_document(attempt, marked) => &marked.marks,
             _ => &full,
         };
         let (lateness, calculation) = judge(attempt, marks, conditions);

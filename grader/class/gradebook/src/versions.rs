@@ -48,14 +48,22 @@ impl Gradebook {
 
     /// Returns the settings of each exercise's last run.
     pub fn graded_with(&self) -> Result<BTreeMap<String, GradedWith>, GradebookError> {
-        self.select("SELECT * FROM graded_with", [], |row| {
+        let rows: Vec<_> = self.select("SELECT * FROM graded_with", [], |row| {
             let settings = GradedWith {
                 version: Version::syllabus_if(row.get("is_syllabus")?),
                 files: row.get("files")?,
                 seed: row.get("seed")?,
+                selection: None,
             };
-            Ok((row.get("exercise")?, settings))
-        })
+            let selection: Option<String> = row.get("selection")?;
+            Ok((row.get("exercise")?, settings, selection))
+        })?;
+        rows.into_iter()
+            .map(|(exercise, mut settings, selection)| {
+                settings.selection = selection.map(|json| self.parse(&json)).transpose()?;
+                Ok((exercise, settings))
+            })
+            .collect()
     }
 
     /// Records that an exercise has been graded with these `settings`.
@@ -64,10 +72,18 @@ impl Gradebook {
         exercise: &str,
         settings: &GradedWith,
     ) -> Result<(), GradebookError> {
-        let sql =
-            "REPLACE INTO graded_with (exercise, is_syllabus, files, seed) VALUES (?, ?, ?, ?)";
+        let sql = "REPLACE INTO graded_with (exercise, is_syllabus, files, seed, selection) \
+                   VALUES (?, ?, ?, ?, ?)";
         let is_syllabus = settings.version == Version::Syllabus;
-        let values = params![exercise, is_syllabus, settings.files, settings.seed];
+        let selection = settings.selection.as_ref();
+        let selection = selection.map(|it| serde_json::to_string(it).expect("a selection is JSON"));
+        let values = params![
+            exercise,
+            is_syllabus,
+            settings.files,
+            settings.seed,
+            selection
+        ];
         self.transaction(|tx| tx.execute(sql, values).map(drop))
     }
 }

@@ -56,8 +56,6 @@ pub struct Enrolled {
     pub repository: Option<String>,
     /// Whether their submission was late.
     pub late: Option<bool>,
-    /// Whether Moodle's status shows a delay, even if they have submitted nothing.
-    pub is_overdue: bool,
     /// When they handed in.
     pub handed_in_at: Option<Timestamp>,
     /// The extended deadline that the platform granted them.

@@ -69,6 +69,19 @@ impl Course {
         Ok(self)
     }
 
+    /// Records that the class's rules name these specs or overlays.
+    pub fn with_class_files<'a>(mut self, files: impl IntoIterator<Item = &'a PathBuf>) -> Self {
+        let files = files.into_iter().filter_map(|it| it.canonicalize().ok());
+        self.class_files = files.collect();
+        self
+    }
+
+    /// Returns whether the class's rules name this spec or overlay.
+    pub fn is_class_file(&self, path: &Path) -> bool {
+        path.canonicalize()
+            .is_ok_and(|it| self.class_files.contains(&it))
+    }
+
     /// Records what the class assesses besides the tests, by exercise, so that handouts can show
     /// it.
     pub fn with_besides_tests(mut self, besides_tests: BTreeMap<String, BesidesTests>) -> Self {

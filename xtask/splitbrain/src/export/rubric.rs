@@ -66,6 +66,7 @@ pub(super) fn apply(
         ClassSpecs {
             mut specs,
             besides_tests,
+            overlays,
             ..
         },
     )) = rules
@@ -75,6 +76,7 @@ pub(super) fn apply(
         }
         return Ok(course);
     };
+    let course = course.with_class_files(specs.values().chain(overlays.values()));
     specs.retain(|name, _| affected.contains(name));
     let course = course
         .with_besides_tests(besides_tests)

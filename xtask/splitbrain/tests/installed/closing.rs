@@ -137,17 +137,27 @@ fn closing_settles_nothing_that_the_platform_contradicts() {
 }
 
 #[test]
-fn an_overdue_student_shows_that_the_platform_has_a_deadline() {
+fn work_that_the_platform_calls_on_time_is_a_doubt_unless_it_has_no_deadline() {
     let school = class("");
-    let class = [
-        Participant::new("bo", (RIGHT, 12)),
-        Participant::new("cy", None),
-    ];
-    // Moodle calls all work on time if it has no deadline.
-    school.moodle("hw", 12, &class);
-    school.check(GRADE, 0, "lost 20 of 100 points");
-
-    let overdue = "No submission - Assignment is overdue by: 2 days";
-    school.edit("hw.csv", "No submission", overdue);
+    school.moodle("hw", 12, &[Participant::new("bo", (RIGHT, 12))]);
     school.check(GRADE, 1, "which the platform calls on time");
+    school.edit("class.toml", "[late]", "due-on-platform = false\n[late]");
+    school.check(GRADE, 0, "lost 20 of 100 points");
+}
+
+#[test]
+fn a_correction_without_a_submission_hides_neither_a_failed_check_nor_the_absence() {
+    let school = class("[checks.oral]\nexercises = ['quorum']\ncap = 50\n");
+    let passed = "email,oral\nada@example.org,passed\nbo@example.org,passed\n";
+    school.write("oral.csv", passed);
+    school.succeed(GRADE);
+    school.succeed("correct cy@example.org quorum 80 --reason lab");
+    school.run(CLOSE);
+    school.write("oral.csv", &format!("{passed}cy@example.org,failed\n"));
+    assert_eq!(school.final_marks(1, "has not passed `oral`")[2], "cy,");
+
+    school.succeed("correct cy@example.org quorum --withdraw");
+    assert_eq!(school.final_marks(1, "has been withdrawn")[2], "cy,");
+    school.check(CLOSE, 0, "cy (cy@example.org): submitted nothing");
+    assert_eq!(school.final_marks(0, "")[2], "cy,0");
 }

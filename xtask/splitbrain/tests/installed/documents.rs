@@ -92,6 +92,21 @@ fn a_pushed_document_has_the_deadline_of_the_code() {
 }
 
 #[test]
+fn a_document_is_marked_even_if_a_later_attempt_lacks_it() {
+    let server = Server::new(&["ada"], BY_HAND);
+    let school = &server.school;
+    school.edit("class.toml", "2026-03-01", "2026-03-02");
+    server.push_with("ada", &[("DESIGN.md", "My design\n")], 1);
+    server.push_with("ada", &[], 2);
+    school.check(GRADE, 1, "");
+    school.enter("ada", DESIGN, "0");
+    server.grade(1, "attempt 1 counts now", &["ada "]);
+    assert_eq!(school.newest_work(), ["DESIGN.md", "src/lib.rs"]);
+    school.enter("ada", DESIGN, "20");
+    server.grade(0, "", &["ada 100"]);
+}
+
+#[test]
 fn a_later_document_is_marked_if_it_could_earn_more() {
     let school = class(&format!("{LATE}exercises.quorum.{BY_HAND}"));
     submitted_on(&school, 5, 5);

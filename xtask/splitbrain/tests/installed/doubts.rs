@@ -474,7 +474,7 @@ fn an_extension_in_a_new_worksheet_counts_once_the_exercise_is_closed_again() {
         let row = format!("Participant 1,Ada,ada,Submitted for grading{status},2020-10-07 12:00");
         school.write("list.csv", &format!("{header}\n{row}\n"));
     };
-    worksheet("");
+    worksheet(" - 1 day 12 hours late");
     school.expect(GRADE, "80", "");
     worksheet(" - Extension granted until: 2020-10-08 12:00");
     school.expect_marks("--roster list.csv", "?", "with 80 points, but now has 100");

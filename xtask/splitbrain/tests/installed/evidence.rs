@@ -69,6 +69,25 @@ fn a_roster_that_changes_a_team_is_a_doubt_until_it_is_trusted() {
 }
 
 #[test]
+fn a_student_who_joins_a_team_gets_its_earlier_work_only_from_a_trusted_roster() {
+    let school = school();
+    let teams = |blue: &[&str], red: &[&str]| {
+        school.teams(
+            "hw",
+            &[("blue", blue, Some((RIGHT, 9))), ("red", red, None)],
+        );
+    };
+    teams(&["ada", "bo"], &["cy", "di"]);
+    school.succeed(GRADE);
+
+    teams(&["ada", "bo", "cy"], &["di"]);
+    for _ in 0..2 {
+        assert_eq!(grade(&school, "", 1, "outside its team")[2], "cy ");
+    }
+    assert_eq!(grade(&school, "--trust-roster", 0, "")[2], "cy 100");
+}
+
+#[test]
 fn a_wrong_time_or_extension_is_kept_until_the_roster_is_trusted() {
     let school = school();
     let class = |day| {

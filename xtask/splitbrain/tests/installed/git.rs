@@ -426,3 +426,100 @@ fn a_document_that_reached_only_another_branch_is_a_doubt() {
     server.update("ada", "refs/heads/design", &with_design, 1);
     server.grade(1, "and a new document, was pushed", &["ada "]);
 }
+
+#[test]
+fn a_decision_on_a_push_holds_back_the_marks_until_it_has_been_graded() {
+    let server = Server::new(&["ada"], "[[final.groups]]\nitems = ['quorum']");
+    let school = &server.school;
+    let commit = server.push("ada", RIGHT, 3);
+    school.expect(GRADE, "80", "");
+    server.decide(&format!("'ada/main@{commit}' = 2026-03-01"));
+    school.expect_marks("", "?", "[git.counts] or [choose] has changed");
+    school.expect(GRADE, "100", "");
+}
+
+#[test]
+fn a_correction_does_not_hide_a_later_push_to_another_branch() {
+    let server = Server::new(&["ada", "bo"], "");
+    let students = [("ada", "+5"), ("bo", "65")];
+    for (student, _) in students {
+        server.push(student, WRONG, 1);
+    }
+    server.grade(0, "", &["ada 60", "bo 60"]);
+    for (student, points) in students {
+        server.school.succeed(&format!(
+            "correct {student} quorum {points} --reason appeal"
+        ));
+        server.push_to(student, "refs/heads/master", RIGHT, 1);
+    }
+    server.grade(1, DOUBT, &["ada ", "bo "]);
+    server.school.succeed("correct bo quorum 70 --reason seen");
+    server.grade(1, DOUBT, &["ada ", "bo 70"]);
+}
+
+#[test]
+fn a_lost_row_of_an_accepted_branch_is_a_doubt() {
+    let server = Server::new(&["ada"], "");
+    server.decide("'ada/master' = true");
+    let punctual = server.commit("ada", RIGHT, "");
+    server.git(
+        "ada",
+        &format!("update-ref refs/heads/master {punctual}"),
+        "",
+    );
+    server.push_to("ada", "refs/heads/master", RIGHT, 4);
+    server.grade(1, "on `master` is not in the log", &["ada "]);
+    let dated = format!("[git.counts]\n'ada/master@{punctual}' = 2026-03-01");
+    server.school.edit("class.toml", "[git.counts]", &dated);
+    server.grade(0, "", &["ada 100"]);
+}
+
+#[test]
+fn a_commit_from_before_an_exercise_was_handed_out_is_no_attempt_at_it() {
+    let server = Server::new(&["ada"], "");
+    let tree = |name: &str, inner: &str| {
+        format!(
+            "040000 tree {}\t{name}\n",
+            server.git("ada", "mktree", inner)
+        )
+    };
+    let library = format!("100644 blob {}\tlib.rs\n", server.blob("ada", RIGHT));
+    let source = tree("src", &library);
+    let earlier = tree("leases", &source) + &tree("tools", &source);
+    server.push_commit("ada", &server.commit_tree("ada", &earlier), 1);
+    let both = earlier + &tree("quorum", &source);
+    server.push_commit("ada", &server.commit_tree("ada", &both), 2);
+    server.grade(0, "", &["ada 90"]);
+}
+
+#[test]
+fn feedback_has_the_failed_tests_only_after_the_deadline() {
+    let server = Server::new(&["ada"], "");
+    let school = &server.school;
+    server.push("ada", WRONG, 1);
+    let feedback = || {
+        school.succeed(&format!("{GRADE} --feedback back"));
+        school.read("back/ada.git/feedback.md")
+    };
+    assert!(feedback().contains("## Test results"));
+    school.edit("class.toml", "2026-03-01", "2099-03-01");
+    let early = feedback();
+    assert!(early.ends_with("follow after the deadline.\n"), "{early}");
+}
+
+#[test]
+fn a_teams_feedback_has_no_grade_that_only_one_member_gets_there() {
+    let server = Server::new(&["pair", "cy"], "");
+    let school = &server.school;
+    school.write("roster.csv", "username,group\nbo,pair\ncy,pair\n");
+    server.push("pair", WRONG, 1);
+    server.push("cy", RIGHT, 2);
+    school.run(GRADE);
+    school.succeed("correct bo quorum 40 --reason copied");
+    school.run(&format!("{GRADE} --feedback back"));
+    let shared = school.read("back/pair.git/feedback.md");
+    assert!(
+        !shared.contains("copied") && !shared.contains("Your grade"),
+        "{shared}"
+    );
+}

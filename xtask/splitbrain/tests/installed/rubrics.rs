@@ -290,3 +290,24 @@ fn no_output_replaces_a_file_inside_an_input_folder() {
     let words = "grade quorum --submission hw1/ada --output hw1/ada/report.json";
     school.check(words, 1, "");
 }
+
+#[test]
+fn a_workspace_forgets_a_spec_whose_line_is_removed() {
+    let school = School::new();
+    let path = "crates/quorum/README.md";
+    let points = "\n<!-- generated: points -->\n<!-- end generated -->\n";
+    school.write(path, &(school.read(path) + points));
+    school.write("own/ours.json", &strict_spec(r#""essential_cap": 25,"#));
+    school.write("class.toml", "exercises.quorum.spec = 'own/ours.json'");
+    let outside = tempfile::tempdir().unwrap();
+    let handout = |name: &str| {
+        let to = outside.path().join(name);
+        school.succeed(&format!("export quorum --to {}", to.display()));
+        std::fs::read_to_string(to.join("crates/quorum/README.md")).unwrap()
+    };
+    let with_ours = handout("updated");
+    school.write("class.toml", "");
+    let of_course = handout("fresh");
+    assert_ne!(with_ours, of_course);
+    assert_eq!(handout("updated"), of_course);
+}

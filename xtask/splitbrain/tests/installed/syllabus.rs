@@ -194,7 +194,7 @@ fn a_released_gradebook_and_workspace_keep_their_versions() {
 
     let workspace = outside.path().join("workspace");
     let update = format!("export --to {}", workspace.display());
-    school.check(&update, 0, "updated quorum\n");
+    school.check(&update, 0, "syllabus version: quorum\n");
     let read = |path| std::fs::read_to_string(workspace.join(path)).unwrap();
     assert!(read("crates/quorum/src/lib.rs").contains("nodes / 2 + 1"));
     assert!(!read("tools/contracts/quorum.rs").contains("is_decided"));

@@ -25,6 +25,9 @@ fn an_upload_is_written_only_for_new_grades_and_from_a_new_worksheet() {
     );
     assert_eq!(school.rows(UPLOAD, &["Grade"]), ["12"]);
     assert!(!school.check(GRADE, 0, "").contains(UPLOAD));
+    // A copy of the worksheet has another date, but nothing new.
+    school.write("hw.csv", &school.read("hw.csv"));
+    assert!(!school.check(GRADE, 0, "").contains(UPLOAD));
 
     // Ada's grade changes after the upload, which Moodle may have got.
     let uploaded = school.read(UPLOAD);
@@ -61,6 +64,28 @@ fn each_exercise_gets_an_upload_from_its_own_worksheet() {
     school.succeed(GRADE);
     assert_eq!(school.rows(UPLOAD, &["Grade"]), ["12", "20"]);
     assert_eq!(school.rows("results/leases-upload.csv", &["Grade"]), ["20"]);
+}
+
+#[test]
+fn each_sections_worksheet_gets_an_upload() {
+    let school = School::with_exercises(&[]);
+    let rosters = rules().replace("'hw.csv'", "['hw.csv', 'second.csv']");
+    school.write("class.toml", &rosters);
+    let class = [
+        Participant::new("ada", (WRONG, 9)),
+        Participant::new("bo", (RIGHT, 9)),
+    ];
+    school.moodle("hw", 10, &class);
+    let sheet = school.read("hw.csv");
+    let rows: Vec<&str> = sheet.lines().collect();
+    school.write("hw.csv", &[rows[0], rows[1]].join("\n"));
+    school.write("second.csv", &[rows[0], rows[2]].join("\n"));
+    school.succeed(GRADE);
+    assert_eq!(school.rows(UPLOAD, &["Grade"]), ["12"]);
+    assert_eq!(
+        school.rows("results/quorum-upload-2.csv", &["Grade"]),
+        ["20"]
+    );
 }
 
 #[test]

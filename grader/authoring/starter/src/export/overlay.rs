@@ -10,14 +10,18 @@ use super::destination::relative_path;
 
 /// Records the course's overlay, unless it is empty, and its single specs. The paths are relative
 /// to the workspace, so that students see as little as possible of the instructor's folders.
+/// What the class's rules name is not recorded, so that it ends when its line is removed.
 pub(super) fn remember(course: &Course, record: &mut Record, workspace: &Path) {
     if let Some(rules) = course.class_rules() {
         record.rules = relative_path(workspace, rules);
     }
-    let overlay = course.overlay().filter(|folder| has_files(folder));
+    let overlay = course
+        .overlay()
+        .filter(|folder| has_files(folder) && !course.is_class_file(folder));
     record.overlay = overlay.and_then(|folder| relative_path(workspace, folder));
     record.specs = course
         .exercise_overlays()
+        .filter(|(_, file)| !course.is_class_file(file))
         .filter_map(|(name, file)| Some((name.to_owned(), relative_path(workspace, file)?)))
         .collect();
 }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use gradebook::rules::OnPush;
 use gradebook::{Gradebook, GradebookError};
+use jiff::Timestamp;
 use maud::{DOCTYPE, Html, html};
 use verdict::report::{self, html};
 use verdict::score::Verdict;
@@ -11,6 +13,7 @@ use crate::explanation::{self, Line};
 use crate::results::{Entry, Standings};
 
 const NO_GRADE: &str = "Your whole group can read this file, so you get your grade separately.";
+const WITHHELD: &str = "The results of the single tests follow after the deadline.";
 
 /// The part of a student's feedback that covers one exercise.
 #[derive(Clone)]
@@ -19,6 +22,8 @@ pub(super) struct Part<'a> {
     pub(super) entry: &'a Entry,
     /// The number and the whole verdict of the attempt that counts, and of the latest if it is another.
     verdicts: Vec<(u32, Verdict)>,
+    /// Whether the verdicts are left out, because the student can still push.
+    is_withheld: bool,
     reader: Reader,
 }
 
@@ -39,7 +44,13 @@ impl<'a> Part<'a> {
         gradebook: &Gradebook,
     ) -> Result<Self, GradebookError> {
         let mut verdicts = Vec::new();
-        if let Some(standing) = entry.standing() {
+        // One file covers all exercises of a repository, so it may go out before a later one is due.
+        let is_withheld = standings.on_push != OnPush::Report
+            && entry
+                .standing()
+                .is_some_and(|it| it.latest.commit.is_some())
+            && entry.end_of_time > Some(Timestamp::now());
+        if let Some(standing) = entry.standing().filter(|_| !is_withheld) {
             let mut attempts = vec![&standing.attempt, &standing.latest];
             attempts.dedup_by_key(|attempt| &attempt.content);
             for attempt in attempts {
@@ -52,6 +63,7 @@ impl<'a> Part<'a> {
             standings,
             entry,
             verdicts,
+            is_withheld,
             reader: Reader::Student,
         })
     }
@@ -154,6 +166,7 @@ pub(super) fn markdown(parts: &[Part<'_>]) -> String {
         if !calculation.is_empty() {
             blocks.push(explanation::markdown(&title, &calculation));
         }
+        blocks.extend(part.is_withheld.then(|| WITHHELD.to_owned()));
         for (heading, verdict) in part.reports() {
             blocks.push(format!("## {heading}"));
             blocks.push(report::markdown_details(verdict));
@@ -202,6 +215,7 @@ fn section(part: &Part<'_>) -> Html {
     html! {
         @if part.shows_grade() { p.grade.(colour) { "Your grade: " (grade) "." } } @else { p { (NO_GRADE) } }
         (explanation::table(&part.calculation()))
+        @if part.is_withheld { p { (WITHHELD) } }
         @for (heading, verdict) in part.reports() {
             h2 { (heading) }
             (Html::from_already_escaped(html::details(verdict, 3)))

@@ -98,7 +98,7 @@ impl<'a> Case<'a> {
             end_of_time: self.end_of_time(),
             may_be_hidden: self.graded.may_hide(self.student),
             pending: self.pending().first().cloned(),
-            loss: self.loss(),
+            loss: self.loss().filter(|_| self.correction.is_none()),
             marking: self.marking(),
             basis: self.basis(),
             calculation: self.calculation,
@@ -127,10 +127,17 @@ impl<'a> Case<'a> {
     /// Returns the doubts about the grade, apart from those that the rules cause.
     pub(super) fn doubts(&self) -> Vec<Finding> {
         let mut doubts = Vec::new();
-        if let Some(correction) = self.correction {
-            doubts.extend(self.overtaken(correction));
+        if self.graded.has_other_selection {
+            let detail = "`branch`, [git.counts] or [choose] has changed";
+            doubts.push((Kind::GradeAgain, detail.to_owned()));
+        }
+        doubts.extend(self.correction.and_then(|it| self.overtaken(it)));
+        // A correction with a sign builds on the student's own points, and so settles no doubt.
+        if let Some(Correction { basis, .. }) = self.correction.filter(|it| !it.is_relative) {
             let unseen = self.submission_without_verdict();
-            doubts.extend(unseen.filter(|(_, it)| Some(it) != correction.basis.ungraded.as_ref()));
+            doubts.extend(unseen.filter(|(_, it)| Some(it) != basis.ungraded.as_ref()));
+            let unseen = self.better_push();
+            doubts.extend(unseen.filter(|(_, it)| Some(it) != basis.better_push.as_ref()));
         } else {
             doubts.extend(self.pending().iter().filter_map(|it| self.ungraded(it)));
             doubts.extend(self.better_push());
@@ -149,12 +156,14 @@ impl<'a> Case<'a> {
     /// overrules only a failure that the instructor could see.
     fn checks(&self) -> Vec<Finding> {
         let mut doubts = Vec::new();
-        if self.attempts.is_empty() {
+        if self.attempts.is_empty() && self.correction.is_none() {
             return doubts;
         }
         let assessed = &self.graded.assessed;
         for check in &self.conditions.checks {
-            doubts.extend(assessed.unchecked(self.student.key, check));
+            if !self.attempts.is_empty() {
+                doubts.extend(assessed.unchecked(self.student.key, check));
+            }
             if !check.is_failed() {
                 continue;
             }
@@ -214,6 +223,7 @@ impl<'a> Case<'a> {
             earned: calculate(&self.attempts, &self.conditions).points(),
             on_platform: self.graded.platform.shown(self.student),
             ungraded: self.submission_without_verdict().map(|(_, detail)| detail),
+            better_push: self.better_push().map(|(_, detail)| detail),
         }
     }
 
@@ -380,8 +390,12 @@ impl<'a> Case<'a> {
 
     /// Returns what closing the exercise would record now.
     fn closing(&self) -> Closing {
+        let hides_loss = self.correction.is_some() && self.loss().is_some();
         let Some(Standing { attempt, .. }) = self.standing() else {
-            return Closing::default();
+            return Closing {
+                hides_loss,
+                ..Closing::default()
+            };
         };
         let unmarked = attempt.marks.iter().filter(|it| it.points.is_none());
         let unchecked = self
@@ -391,6 +405,7 @@ impl<'a> Case<'a> {
             .filter(|it| it.result.is_none());
         Closing {
             at: None,
+            hides_loss,
             earned: self.calculation.earned(),
             content: Some(attempt.content.clone()),
             unmarked: unmarked.map(|mark| mark.criterion.name.clone()).collect(),
@@ -405,6 +420,9 @@ impl<'a> Case<'a> {
         };
         if self.correction.is_some() {
             return Closed::Yes;
+        }
+        if then.hides_loss {
+            return Closed::Reopened(then.clone());
         }
         // An extension that came later may let the student submit again.
         if self.can_change() && then.at.is_some_and(|at| self.end_of_time() > Some(at)) {
@@ -459,6 +477,9 @@ fn not_closed(closed: &Closed, now: &Closing) -> Option<Finding> {
     let detail = match closed {
         Closed::Yes | Closed::Completed(_) => return None,
         Closed::No => String::new(),
+        Closed::Reopened(then) if then.hides_loss => {
+            "closed with a correction that has been withdrawn".to_owned()
+        }
         Closed::Reopened(then) if then.earned == now.earned => {
             "has been given more time since it was closed".to_owned()
         }

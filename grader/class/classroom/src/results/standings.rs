@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use course::Exercise;
 use gradebook::calculation::{Calculation, Lateness};
-use gradebook::rules::{Conditions, Scale};
+use gradebook::rules::{Conditions, OnPush, Scale};
 use gradebook::{
     Attempt, Basis, Change, Closing, Gradebook, GradebookError, Pending, Standing, Student,
 };
@@ -30,6 +30,8 @@ pub struct Standings {
     pub scale: Scale,
     /// The deadline without extensions.
     pub due: Option<ZonedDateTime>,
+    /// How much students who push may learn about the hidden tests while their time is running.
+    pub on_push: OnPush,
     /// The time zone of the class.
     pub zone: TimeZone,
     /// An entry for every student of the gradebook, sorted by name.

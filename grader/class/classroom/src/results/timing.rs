@@ -15,9 +15,6 @@ use crate::doubt::Kind;
 use crate::graded::Penalty;
 use crate::message::local_time;
 
-/// If the rules make all students late in a class of at least this size, `due` may well be mistyped.
-const MIN_ALL_LATE: usize = 3;
-
 impl Case<'_> {
     fn has_penalty(&self) -> bool {
         self.conditions.late.is_some_and(|late| late.has_penalty())
@@ -118,19 +115,15 @@ impl Case<'_> {
         }
 
         // A platform without a deadline calls all work on time.
+        if !self.rules.is_due_on_platform(self.graded.name()) {
+            return None;
+        }
         let is_contradicted = |it: &Attempt| it.late == Some(false) && it.handed_in_at > Some(due);
         let time = self
             .attempts
             .iter()
             .find(|it| is_contradicted(it))?
             .handed_in_at?;
-        let mut all = self.graded.attempts.values().flatten();
-        let are_all_late = self.graded.attempts.len() >= MIN_ALL_LATE
-            && all.all(|attempt| attempt.handed_in_at > Some(of_class));
-        if !self.graded.has_platform_deadline && !are_all_late {
-            return None;
-        }
-
         let mut on_time = self.attempts.clone();
         for attempt in on_time.iter_mut().filter(|it| is_contradicted(it)) {
             attempt.handed_in_at = Some(due);
@@ -235,11 +228,8 @@ impl Case<'_> {
         platform.penalty(self.student, points, self.rules, self.graded.name())
     }
 
-    /// Returns what the student has lost through absence or time, if anything.
+    /// Returns what the student has lost through absence or time, before any correction.
     pub(super) fn loss(&self) -> Option<Loss> {
-        if self.correction.is_some() {
-            return None;
-        }
         if self.attempts.is_empty() {
             return Some(Loss::Absent);
         }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use course::Exercise;
 use gradebook::{
-    Directory, Disowned, Gradebook, GradebookError, Pending, Stray, Student, StudentKey, Ungraded,
+    Directory, Disputed, Gradebook, GradebookError, Pending, Stray, Student, StudentKey, Ungraded,
 };
 use jiff::tz::TimeZone;
 use platforms::download::Download;
@@ -33,7 +33,7 @@ pub(crate) struct Findings<'a> {
     pub(crate) pending: BTreeMap<StudentKey, Pending>,
     /// Each student's pushes that do not count, with their exercises.
     uncounted: BTreeMap<StudentKey, Vec<(String, Pending)>>,
-    pub(crate) disowned: Vec<Disowned>,
+    pub(crate) disputed: Vec<Disputed>,
     pub(crate) strays: Vec<Stray>,
 }
 
@@ -47,7 +47,7 @@ impl<'a> Findings<'a> {
             attributed: BTreeSet::new(),
             pending: BTreeMap::new(),
             uncounted: BTreeMap::new(),
-            disowned: Vec::new(),
+            disputed: Vec::new(),
             strays: Vec::new(),
         }
     }
@@ -73,9 +73,6 @@ impl<'a> Findings<'a> {
         let rows: BTreeMap<_, _> = rows
             .filter_map(|row| Some((keys.find(&row.person)?, row)))
             .collect();
-        if rows.values().any(|row| row.is_overdue) {
-            gradebook.keep_platform_deadline(exercise)?;
-        }
         // Without a roster, a download that names its students would have had any of the class.
         let mut present = students.iter().filter(|it| self.present.contains(&it.key));
         let covers_all = self.roster.is_none() && present.all(Student::is_named);
@@ -113,12 +110,19 @@ impl<'a> Findings<'a> {
 
             let own = ungraded.entry(key).or_default();
             own.retain(|earlier| !self.settles(earlier, key, row.copied(), strays.is_empty()));
-            let disowned = self
-                .disowned
+            let disputed = self
+                .disputed
                 .iter()
                 .filter(|it| it.student == key && it.exercise == exercise);
-            let disowned = disowned.map(|it| {
-                let detail = format!("only an earlier roster gave them `{}`", truncate(&it.label));
+            let disputed = disputed.map(|it| {
+                let label = truncate(&it.label);
+                let detail = if it.has_joined {
+                    format!(
+                        "`{label}` was submitted while an earlier roster had them outside its team"
+                    )
+                } else {
+                    format!("only an earlier roster gave them `{label}`")
+                };
                 Pending::new(Ungraded::OtherOwner, &detail)
             });
             let uncounted = self.uncounted.get(&key).into_iter().flatten();
@@ -126,7 +130,7 @@ impl<'a> Findings<'a> {
                 .filter(|(name, _)| name == exercise)
                 .map(|(_, it)| it);
             let found = self.pending.get(&key).into_iter().chain(uncounted).cloned();
-            for mut pending in found.chain(disowned) {
+            for mut pending in found.chain(disputed) {
                 pending.source.clone_from(&self.source);
                 if !own.contains(&pending) {
                     own.push(pending);

@@ -5,6 +5,7 @@ use std::path::{Component, Path};
 
 use formats::version::Version;
 use gradebook::migrate::{Overlay, Remembered};
+use gradebook::rules::end_of_minute;
 use gradebook::{Directory, Gradebook};
 use source::Files;
 use toml_edit::Array;
@@ -51,6 +52,7 @@ impl Setup {
         let mut lines = Vec::new();
         self.recall_seeds(gradebook, remembered)?;
         self.recall_leavers(gradebook, remembered)?;
+        self.keep_penalties(remembered);
         let mut copies = Files::new();
         for (name, overlay) in &remembered.overlays {
             if self.plain.package_of(name).is_ok() {
@@ -75,6 +77,19 @@ impl Setup {
         lines.extend(self.save()?);
         self.resolve()?;
         Ok(lines)
+    }
+
+    /// Keeps the late penalties in exercises for which the platform has called nobody late.
+    fn keep_penalties(&mut self, remembered: &Remembered) {
+        for (name, last) in &remembered.last_on_time {
+            let due = self
+                .rules
+                .due(name)
+                .map(|due| end_of_minute(&due).timestamp());
+            if due.is_some_and(|due| *last > due) && self.rules.is_due_on_platform(name) {
+                self.document.set(Some(name), "due-on-platform", false);
+            }
+        }
     }
 
     fn recall_seeds(

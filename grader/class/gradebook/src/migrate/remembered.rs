@@ -34,6 +34,8 @@ pub struct Remembered {
     /// The corrections for which it is unknown what they overruled, each with the points that it
     /// replaced, if those are known.
     pub corrections_without_basis: BTreeMap<Place, Option<Points>>,
+    /// The time of the last submission in each exercise for which the platform called all work on time.
+    pub last_on_time: BTreeMap<String, Timestamp>,
     /// The exercises for which formats 1 to 3 lack a fact.
     incomplete: BTreeSet<String>,
 }
@@ -90,6 +92,13 @@ impl Remembered {
             Ok((place(row)?, row.get::<_, Option<f64>>(2)?.map(Points::from)))
         })?;
 
+        let sql = "SELECT exercise, max(handed_in_at) FROM attempt WHERE late IS NOT NULL \
+                   AND handed_in_at IS NOT NULL GROUP BY exercise HAVING NOT max(late)";
+        let last_on_time = all(db, sql, |row| {
+            let time: String = row.get(1)?;
+            Ok((row.get(0)?, time.parse().unwrap_or(Timestamp::MIN)))
+        })?;
+
         let sql = "SELECT exercise FROM undated_download EXCEPT SELECT exercise FROM download \
                    EXCEPT SELECT exercise FROM enrolment WHERE downloaded_at IS NOT NULL";
         let incomplete = all(db, sql, |row| row.get(0))?;
@@ -111,6 +120,7 @@ impl Remembered {
             overlays,
             downloaded_at,
             corrections_without_basis,
+            last_on_time,
             incomplete,
         })
     }

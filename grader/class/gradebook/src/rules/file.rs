@@ -26,6 +26,7 @@ pub(super) struct File {
     pub(super) step: Option<f64>,
     pub(super) late: Option<Late>,
     pub(super) assume_on_time: Option<bool>,
+    pub(super) due_on_platform: Option<bool>,
     pub(super) syllabus: Option<bool>,
     pub(super) download: Option<PathBuf>,
     pub(super) roster: Option<Paths>,
@@ -61,6 +62,8 @@ pub(super) struct Terms {
     pub(super) late: Option<Late>,
     /// Whether a submission counts as it is when its time is unknown or in doubt.
     pub(super) assume_on_time: Option<bool>,
+    /// Whether the platform has a deadline, and so can tell that a submission is on time.
+    pub(super) due_on_platform: Option<bool>,
     /// The instructor's spec, relative to the file's folder. It has no default.
     pub(super) spec: Option<PathBuf>,
     /// Whether the class takes the exercise's syllabus version.

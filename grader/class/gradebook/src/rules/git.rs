@@ -10,6 +10,7 @@ use toml::Value;
 use toml::de::DeTable;
 
 use super::Rules;
+use crate::Selection;
 
 /// How the students' git repositories are graded.
 #[derive(Debug, Clone, Deserialize)]
@@ -74,6 +75,18 @@ impl Rules {
                 .decisions()
                 .expect("they were checked when the rules were read"),
         })
+    }
+
+    /// Returns the settings that decide which of the submitted work is read.
+    pub fn selection(&self) -> Selection {
+        let counts = self.git().into_iter().flat_map(|git| &git.counts);
+        Selection {
+            branch: self.git().map(|git| git.branch.clone()),
+            pushes: counts
+                .map(|(name, value)| (name.clone(), value.to_string()))
+                .collect(),
+            folders: self.choices.clone(),
+        }
     }
 
     pub(super) fn decisions(&self) -> Result<Vec<Decision>, String> {

@@ -86,6 +86,7 @@ impl Typo {
             "step",
             "late-days",
             "assume-on-time",
+            "due-on-platform",
             "syllabus",
         ];
         top_level.contains(&key).then_some(Self::MisplacedKey)
@@ -139,9 +140,8 @@ impl Typo {
             _ if value.ends_with('%') => Some(Self::Number),
             "maximum" | "step" | "per-day" | "at-most" | "weight" | "at-least" | "bonus-needs"
             | "bonus-points" => value.parse::<f64>().is_err().then_some(Self::Number),
-            "of-earned" | "bonus" | "blank-is-missing" | "syllabus" | "assume-on-time" => {
-                value.parse::<bool>().is_err().then_some(Self::Boolean)
-            }
+            "of-earned" | "bonus" | "blank-is-missing" | "syllabus" | "assume-on-time"
+            | "due-on-platform" => value.parse::<bool>().is_err().then_some(Self::Boolean),
             "time-zone" | "attempt" | "student" | "exercise" | "reason" | "rounding" | "name"
             | "plan" | "file" | "header" | "pushes" | "branch" | "on-push" => {
                 (!is_quoted).then_some(Self::UnquotedText)

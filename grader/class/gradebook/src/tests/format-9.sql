@@ -76,16 +76,15 @@ CREATE TABLE graded_with (
     exercise    TEXT PRIMARY KEY,
     is_syllabus INTEGER NOT NULL,
     files       TEXT,
-    seed        TEXT
+    seed        TEXT,
+    selection   TEXT
 ) STRICT, WITHOUT ROWID;
-INSERT INTO "graded_with" VALUES('quorum',0,'digest of the spec','our secret');
+INSERT INTO "graded_with" VALUES('quorum',0,'digest of the spec','our secret','{"branch":"main","pushes":{"hw-ada/master":"true"},"folders":{"bo":"v2"}}');
 CREATE TABLE latest_tests (
     exercise TEXT PRIMARY KEY,
     tests    TEXT NOT NULL
 ) STRICT, WITHOUT ROWID;
 INSERT INTO "latest_tests" VALUES('quorum','35e962c8d135d28758d7f6c34740ec328d3ac0f6dd713e053e1d9ea737069ae0 our secret');
-CREATE TABLE platform_deadline (exercise TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
-INSERT INTO "platform_deadline" VALUES('quorum');
 CREATE TABLE platform_maximum (
     exercise TEXT PRIMARY KEY,
     maximum  REAL NOT NULL

@@ -120,6 +120,7 @@ fn the_facts_that_format_8_added_are_read_from_its_sample() {
     let [ada, bob] = ["ada@example.org", "bob"].map(|id| book.student(id).unwrap().key);
 
     let basis = Basis {
+        better_push: None,
         earned: 90.0.into(),
         on_platform: Some(PlatformGrade::Points(80.0.into())),
         ungraded: None,
@@ -172,7 +173,8 @@ fn the_facts_that_format_9_added_are_read_from_its_sample() {
     let stray = book.strays("quorum").unwrap().remove(0);
     assert_eq!([stray.label, stray.source], ["by mail", "hw1"]);
     assert_eq!(book.platform_maximum("quorum").unwrap(), Some(20.0));
-    assert!(book.has_platform_deadline("quorum").unwrap());
+    let used = book.graded_with().unwrap().remove("quorum").unwrap();
+    assert_eq!(used.selection.unwrap().folders["bo"], "v2");
     let cells = book.mark_cells("quorum").unwrap().into_iter();
     assert_eq!(
         cells.map(|(_, cell)| cell.value).collect::<Vec<_>>(),

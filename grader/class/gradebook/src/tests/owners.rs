@@ -113,13 +113,13 @@ fn only_a_trusted_roster_takes_a_submission_away_from_a_team_member() {
     let mut again = handed_in("second", 80.0, None);
     again.verdict.submission = "team1".to_owned();
     let handed_in = &[again];
-    for (contradiction, disowned, attempts) in [
+    for (contradiction, disputed, attempts) in [
         (Contradiction::Ask, 1, 2),
         (Contradiction::TrustTheList, 0, 0),
     ] {
         let delivery = Delivery { members, handed_in };
         let entered = book.enter(&[delivery], Some(&others), contradiction);
-        assert_eq!(entered.unwrap().disowned.len(), disowned);
+        assert_eq!(entered.unwrap().disputed.len(), disputed);
         assert_eq!(held(&book), [own("ada", 2), own("bob", attempts)]);
     }
 }

@@ -109,8 +109,6 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
                 }
                 status_says_late(text(status))
             }),
-            // Apart from an extension, a delay is the only number in a status.
-            is_overdue: extension.is_none() && text(status).contains(|c: char| c.is_ascii_digit()),
             handed_in_at,
             extended_until: extension.max(due_dates[row.position()]),
             is_draft: says_draft(text(status)),
@@ -158,7 +156,6 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
 fn merge_rows(known: &mut Enrolled, again: Enrolled) {
     known.repository = known.repository.take().or(again.repository);
     known.late = known.late.or(again.late);
-    known.is_overdue |= again.is_overdue;
     known.has_submitted |= again.has_submitted;
     known.handed_in_at = known.handed_in_at.or(again.handed_in_at);
     known.extended_until = known.extended_until.max(again.extended_until);
