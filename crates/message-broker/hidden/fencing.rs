@@ -10,6 +10,7 @@ use testbed::{Side, View};
 use super::brokers::{
     Answer, Broker, Consumer, Place, Producer, Report, Target, both, compare, with_setup,
 };
+use super::driver::{self, Rule};
 use super::model::client::if_implemented;
 use super::model::rules;
 use super::{check_rule, config, topic};
@@ -399,6 +400,7 @@ fn who_has_lost_a_partition_settles_nothing_in_it() {
         )
     });
     check_rule(&rules::ONE_OWNER);
+    driver::check(Rule::OneMember, 0..39);
 }
 
 /// Also compares everything in `View::equal` with the reference.

@@ -7,6 +7,7 @@ use std::ops::Range;
 use testbed::MANY;
 
 use super::Call::{Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish, Seek};
+use super::driver::{self, Rule};
 use super::model::client::if_implemented;
 use super::model::{rules, scenarios};
 use super::{Bench, WEEKS, check_rule, config, id, message, require};
@@ -212,6 +213,8 @@ fn check_failed_message_is_kept(bench: &mut Bench, offset: Offset) {
 fn timeouts_deaths_and_later_joins_lose_nothing() {
     a_silent_owner_loses_nothing();
     check_rule(&rules::NO_LOSS);
+    driver::check(Rule::EveryMessage, 0..79);
+    driver::check(Rule::AtLeastOnce, 0..79);
 }
 
 fn a_silent_owner_loses_nothing() {

@@ -1,5 +1,5 @@
 //! The hidden tests. Each criterion has a file of its own name, except that `flow` is "flow
-//! control", and that `losses` belongs to "promises". The other files support four kinds of test:
+//! control", and that `losses` belongs to "promises". The other files support five kinds of test:
 //!
 //! - A scenario makes a fixed list of calls (`call`) on a `bench`, which prints them if it fails.
 //! - A comparison makes the same random calls on the submission and the reference (`brokers`).
@@ -11,6 +11,8 @@
 //!   consumers in `effects` do so for exactly-once processing.
 //! - The `model` checks the essential rules on runs that mix all features. It is shared with the
 //!   public tests, in `public/model`.
+//! - The `driver` of the syllabus version checks the essential rules that both versions have, with
+//!   several groups and random names and settings. `version` lets it run in simulated time.
 //!
 //! The tests of a criterion need no later step of the lesson than its own, with at most one
 //! exception. Until step 5, a group has one member, so they use a solo `scene`.
@@ -44,8 +46,15 @@ mod retention;
 mod scene;
 mod seeking;
 mod topics;
+mod version;
 // end generated
 
+#[allow(
+    dead_code,
+    reason = "two of its rules are essential only in the syllabus version"
+)]
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 #[allow(
     clippy::duplicate_mod,
     reason = "each suite must also compile without the other"

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use super::driver::{self, Rule};
 use super::history::{History, World, histories};
 use super::model::rules;
 use super::progress::{self, Essential};
@@ -76,6 +77,7 @@ fn no_history_leaves_a_gap_in_what_is_delivered() {
         run_without_gaps(&mut world, &history).map_err(|rule| world.explain(&rule))
     });
     check_rule(&rules::ORDER);
+    driver::check(Rule::Order, 0..39);
 }
 
 fn run_without_gaps(world: &mut World, History(steps): &History) -> Result<(), String> {

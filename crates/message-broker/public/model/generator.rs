@@ -4,6 +4,8 @@
 
 use std::collections::VecDeque;
 
+use test_kit::Run;
+
 use self::Kind::{
     Cleanup, Drain, Intrude, Membership, Nack, Poll, PollAll, Publish, Recreate, Seek, SeekBack,
     Settle, Unrelated, Wait,
@@ -92,38 +94,38 @@ const EPISODES: &[&[Kind]] = &[
 ];
 
 pub struct Generator {
-    state: u64,
+    random: Run,
     /// The rest of the current episode.
     episode: VecDeque<Kind>,
     partition: Partition,
 }
 
 impl Generator {
-    pub fn new(seed: u64) -> Self {
+    pub fn new(random: Run) -> Self {
         Self {
-            state: seed,
+            random,
             episode: VecDeque::new(),
             partition: PARTITIONS[0],
         }
     }
 
-    pub fn settings(&mut self, semantics: &[DeliverySemantics]) -> Settings {
+    pub fn settings(&self, semantics: &[DeliverySemantics]) -> Settings {
         Settings {
-            semantics: self.pick(semantics),
-            max_delivery_attempts: self.pick(&[0, 1, 1, 2]),
-            max_unacked_messages: self.pick(&[LOW_MAX_UNACKED, ALL, ALL]),
+            semantics: self.random.pick(semantics),
+            max_delivery_attempts: self.random.pick(&[0, 1, 1, 2]),
+            max_unacked_messages: self.random.pick(&[LOW_MAX_UNACKED, ALL, ALL]),
         }
     }
 
     pub fn call(&mut self, ledger: &Ledger, settings: Settings) -> Call {
         if self.episode.is_empty() {
-            self.episode = self.pick(EPISODES).iter().copied().collect();
-            self.partition = self.pick(&PARTITIONS);
+            self.episode = self.random.pick(EPISODES).iter().copied().collect();
+            self.partition = self.random.pick(&PARTITIONS);
         }
 
         let partition = self.partition;
         let topic = partition.topic;
-        let anyone = self.pick(&CONSUMERS);
+        let anyone = self.random.pick(&CONSUMERS);
         let Some(owner) = ledger.status.owners(partition).pop() else {
             // The episode waits for an owner. Meanwhile, the topic may change under an idle group.
             return match self.below(8) {
@@ -136,7 +138,10 @@ impl Generator {
 
         match self.episode.pop_front().expect("no episode is empty") {
             Publish => self.publish(ledger, topic),
-            Poll => Call::By(owner, Action::Poll(self.pick(&[0, 1, 2, 4, ALL, ALL]))),
+            Poll => Call::By(
+                owner,
+                Action::Poll(self.random.pick(&[0, 1, 2, 4, ALL, ALL])),
+            ),
             PollAll => Call::By(owner, Action::Poll(ALL)),
             Drain => Call::By(owner, Action::PollAndAcknowledgeAll),
             Settle => Call::By(owner, self.settle(ledger, partition)),
@@ -161,19 +166,23 @@ impl Generator {
         }
     }
 
-    fn membership(&mut self, consumer: Consumer, settings: Settings) -> Call {
+    fn membership(&self, consumer: Consumer, settings: Settings) -> Call {
         match self.below(6) {
             0 => Call::Rebalance,
             1..3 => Call::By(consumer, Action::Leave),
             _ => {
-                let topics = self.pick(&[TOPICS, &["t"], &["t2"], &["t", "t2", "t"]]);
-                let semantics = self.pick(&[settings.semantics, DeliverySemantics::AtMostOnce]);
+                let topics = self
+                    .random
+                    .pick(&[TOPICS, &["t"], &["t2"], &["t", "t2", "t"]]);
+                let semantics = self
+                    .random
+                    .pick(&[settings.semantics, DeliverySemantics::AtMostOnce]);
                 Call::By(consumer, Action::Join(topics, semantics))
             }
         }
     }
 
-    fn publish(&mut self, ledger: &Ledger, topic: Topic) -> Call {
+    fn publish(&self, ledger: &Ledger, topic: Topic) -> Call {
         let ids = self.ids(ledger, topic);
         let too_large = self
             .one_in(8)
@@ -186,7 +195,7 @@ impl Generator {
     }
 
     /// Reuses ids as soon as the topic must have forgotten them, and sometimes earlier.
-    fn ids(&mut self, ledger: &Ledger, topic: Topic) -> Vec<u64> {
+    fn ids(&self, ledger: &Ledger, topic: Topic) -> Vec<u64> {
         let count = 1 + self.below(MAX_BATCH_LEN) as usize;
         let free = (0..).filter(|&id| !ledger.has_id(topic, id));
         let mut ids: Vec<u64> = free.take(count).collect();
@@ -196,7 +205,7 @@ impl Generator {
         ids
     }
 
-    fn intrude(&mut self, ledger: &Ledger, owner: Consumer) -> Call {
+    fn intrude(&self, ledger: &Ledger, owner: Consumer) -> Call {
         let mut others = CONSUMERS.to_vec();
         // Members are more likely to slip through, so they get extra chances.
         others.extend(ledger.status.members.repeat(3));
@@ -207,10 +216,10 @@ impl Generator {
             2..4 => self.settle(ledger, self.partition),
             _ => self.seek(ledger, self.partition),
         };
-        Call::By(self.pick(&others), action)
+        Call::By(self.random.pick(&others), action)
     }
 
-    fn settle(&mut self, ledger: &Ledger, partition: Partition) -> Action {
+    fn settle(&self, ledger: &Ledger, partition: Partition) -> Action {
         let offsets = self.offsets(ledger, partition);
         match self.below(2) {
             0 => Action::Acknowledge(offsets),
@@ -218,7 +227,7 @@ impl Generator {
         }
     }
 
-    fn seek(&mut self, ledger: &Ledger, partition: Partition) -> Action {
+    fn seek(&self, ledger: &Ledger, partition: Partition) -> Action {
         match self.below(4) {
             0 => Action::SeekToBeginning(partition),
             1 => Action::SeekToEnd(partition),
@@ -227,10 +236,10 @@ impl Generator {
         }
     }
 
-    fn offsets(&mut self, ledger: &Ledger, partition: Partition) -> Offsets {
+    fn offsets(&self, ledger: &Ledger, partition: Partition) -> Offsets {
         let mut offsets = Offsets::from([(partition, self.offset(ledger, partition))]);
         if self.one_in(2) {
-            let second = self.pick(&PARTITIONS);
+            let second = self.random.pick(&PARTITIONS);
             offsets.insert(second, self.offset(ledger, second));
         }
         offsets
@@ -238,29 +247,19 @@ impl Generator {
 
     /// Usually picks one of the latest deliveries, and otherwise any offset up to just past the
     /// end.
-    fn offset(&mut self, ledger: &Ledger, partition: Partition) -> Offset {
+    fn offset(&self, ledger: &Ledger, partition: Partition) -> Offset {
         let next = ledger.reading(partition).next;
         match self.below(5) {
             0 => self.below(ledger.end(partition) + 2),
-            _ => next.saturating_sub(self.pick(&[0, 1, 1, 1, 1, 2, 2, 3])),
+            _ => next.saturating_sub(self.random.pick(&[0, 1, 1, 1, 1, 2, 2, 3])),
         }
     }
 
-    fn one_in(&mut self, chances: u64) -> bool {
+    fn one_in(&self, chances: u64) -> bool {
         self.below(chances) == 0
     }
 
-    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
-        choices[self.below(choices.len() as u64) as usize]
-    }
-
-    /// Draws a number below `limit` from a linear congruential generator with Knuth's
-    /// multiplier, whose high bits are the most random.
-    fn below(&mut self, limit: u64) -> u64 {
-        self.state = self
-            .state
-            .wrapping_add(1)
-            .wrapping_mul(6_364_136_223_846_793_005);
-        (self.state >> 33) % limit
+    fn below(&self, limit: u64) -> u64 {
+        self.random.draw(0..=limit - 1)
     }
 }

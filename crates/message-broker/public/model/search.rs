@@ -1,5 +1,7 @@
 //! Searches random runs for one that breaks a rule, and shortens it.
 
+use test_kit::{for_seeds, shrink};
+
 use super::calls::{
     ACK_TIMEOUT_SECS, Action, Call, PARTITIONS, RETENTION_SECS, Record, SESSION_SECS, Settings,
     T2_RETENTION_SECS, TOPICS,
@@ -47,35 +49,25 @@ pub struct Rule {
 
 /// Makes one run for each seed, and checks the rule after every call.
 pub fn search(rule: &Rule, trace: &Trace) -> Result<(), String> {
-    for seed in 0..rule.runs {
-        let mut generator = Generator::new(seed);
+    let mut verdict = Ok(());
+    for_seeds(rule.runs, |random| {
+        if verdict.is_err() {
+            return;
+        }
+        let mut generator = Generator::new(random.clone());
         let settings = generator.settings(rule.semantics);
-        let new_run = || Run::new(seed, settings, rule.checks, trace);
+        let new_run = || Run::new(random.seed(), settings, rule.checks, trace);
         let mut run = new_run();
         if let Err(failure) = run.explore(&mut generator) {
-            return Err(shorten(run.calls, failure, new_run));
+            let shortest = shrink(run.calls, |calls| {
+                let mut run = new_run();
+                calls.iter().try_for_each(|call| run.step(call.clone()))
+            });
+            // A mistake that depends on the order of a hash map may not show again.
+            verdict = Err(shortest.err().map_or(failure, |(_, shorter)| shorter));
         }
-    }
-    Ok(())
-}
-
-/// Removes calls for as long as the run still fails, and returns the last failure.
-fn shorten<'a>(mut calls: Vec<Call>, mut failure: String, new_run: impl Fn() -> Run<'a>) -> String {
-    // Large chunks go first. Single calls get two passes, since one removal can enable another.
-    for count in [8, 4, 1, 1] {
-        for start in (0..calls.len()).step_by(count).rev() {
-            let mut fewer = calls
-                .iter()
-                .take(start)
-                .chain(calls.iter().skip(start + count));
-            let mut run = new_run();
-            if let Err(shorter) = fewer.try_for_each(|call| run.step(call.clone())) {
-                calls = run.calls;
-                failure = shorter;
-            }
-        }
-    }
-    failure
+    });
+    verdict
 }
 
 struct Run<'a> {

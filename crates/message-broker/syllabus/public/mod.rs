@@ -6,14 +6,12 @@ use std::time::Duration;
 use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics};
 use crate::{MessageBroker, Offset, PartitionId, PublishResult, TopicConfig, TopicId};
 
-mod clients;
 pub(super) mod driver;
 pub(super) mod guarantees;
 pub(super) mod histories;
-pub(super) mod ledger;
-mod recovery;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+mod version;
 
 pub(super) use scenarios::make_message as message;
 

@@ -1,4 +1,4 @@
-//! The producers and consumers of a random history. They call the broker, and keep the `ledger`.
+//! The producers and consumers of a random history. They call the broker, and record its answers.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -7,41 +7,16 @@ use std::time::{Duration, Instant};
 
 use test_kit::Run;
 
-use super::driver::{SHORT_RETENTION_MS, SHORT_TIMEOUT_MS, Settings};
-use super::ledger::{Delivery, Group, Member, Partition, Rule};
-use super::{id, message, sleep_ms};
+use super::rules::{Delivery, Group, Member, Partition, Rule};
+use super::steps::{Expiry, Habit, Keys, Seek, Settings, Size};
+use super::version::{self, MAX_WAIT_MS, SHORT_RETENTION_MS, Time};
 use crate::DeliverySemantics::AtLeastOnce;
 use crate::{Message, MessageBroker, PartitionId, PublishResult, TopicConfig, TopicId};
 
 /// This is short, because a broker may spend it on every empty poll.
 pub const POLL_TIMEOUT: Duration = Duration::from_micros(100);
-/// The steps of one history sleep for at most this long.
-const MAX_SLEEP_MS: u64 = 60;
-
-#[derive(Debug, Clone, Copy)]
-pub enum Keys {
-    None,
-    Same,
-    Distinct,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Size {
-    Empty,
-    Small,
-    Large,
-    LastTooLarge,
-}
-
-#[derive(Debug, Clone, Copy)]
-pub enum Seek {
-    Beginning,
-    /// To the offset 0, which retention may have removed.
-    Zero,
-    Back,
-    End,
-    BeyondEnd,
-}
+/// The log says where each message was stored, unless a step publishes more than this many.
+const MAX_SHOWN_PLACES: usize = 12;
 
 pub struct Sent {
     topic: TopicId,
@@ -63,6 +38,8 @@ pub struct Clients<'a> {
     /// Whether a side feature has gone wrong, after which this history proves nothing.
     pub is_spoiled: bool,
     pub broker: MessageBroker,
+    pub time: Time,
+    pub start: Instant,
     pub rule: Rule,
     pub run: &'a Run,
     /// The side features that have panicked in any history, and so are no longer called.
@@ -70,30 +47,38 @@ pub struct Clients<'a> {
     pub created: BTreeSet<TopicId>,
     pub sent: Vec<Sent>,
     numbers_by_id: HashMap<String, usize>,
-    pub slept_ms: u64,
+    waited_ms: u64,
+    /// How many groups have been created to read dead letters.
+    pub readers: usize,
 }
 
 impl<'a> Clients<'a> {
     pub fn new(
         rule: Rule,
         settings: &'a Settings,
-        groups: Vec<Group>,
         run: &'a Run,
         unwritten: &'a Mutex<BTreeSet<&'static str>>,
     ) -> Self {
+        let groups = settings.groups.iter().map(|&(name, semantics, habit)| {
+            Group::new(name, semantics, habit == Habit::AcknowledgesEachPoll)
+        });
+        let (time, broker) = Time::with_broker(settings.config.clone());
         Self {
             settings,
-            groups,
+            groups: groups.collect(),
             has_delivered: false,
             is_spoiled: false,
-            broker: MessageBroker::new(settings.config.clone()),
+            broker,
+            start: time.now(),
+            time,
             rule,
             run,
             unwritten,
             created: BTreeSet::new(),
             sent: Vec::new(),
             numbers_by_id: HashMap::new(),
-            slept_ms: 0,
+            waited_ms: 0,
+            readers: 0,
         }
     }
 
@@ -114,44 +99,47 @@ impl<'a> Clients<'a> {
         result.ok()
     }
 
-    pub fn has_short_timeout(&self) -> bool {
-        self.settings.config.ack_timeout_ms == SHORT_TIMEOUT_MS
+    /// Returns how long it takes until unacknowledged messages must come again, if a test can wait
+    /// that long.
+    pub fn redelivery_wait_ms(&self) -> Option<u64> {
+        version::redelivery_wait_ms(self.settings.config.ack_timeout_ms)
     }
 
-    fn retention_ms(&self, topic: &TopicConfig) -> u64 {
-        topic
-            .retention_ms
-            .unwrap_or(self.settings.config.retention_ms)
+    pub fn can_await_timeout(&self) -> bool {
+        self.redelivery_wait_ms().is_some()
     }
 
-    fn sleep(&mut self, millis: u64) {
-        if self.slept_ms < MAX_SLEEP_MS {
-            self.run.step(format!("{millis} ms pass"));
-            self.slept_ms += millis;
-            sleep_ms(millis);
+    pub fn pass(&self, millis: u64) {
+        self.run.step(format!("{millis} ms pass"));
+        self.time.pass(Duration::from_millis(millis));
+    }
+
+    /// Lets time pass, unless the steps of this history have waited long enough.
+    pub fn wait(&mut self, millis: u64) {
+        if self.waited_ms < MAX_WAIT_MS {
+            self.waited_ms += millis;
+            self.pass(millis);
         }
     }
 
     pub fn await_timeout(&mut self) {
-        if self.has_short_timeout() {
-            self.sleep(SHORT_TIMEOUT_MS + 1);
+        if let Some(millis) = self.redelivery_wait_ms() {
+            self.wait(millis);
         }
     }
 
-    /// Cleans up, perhaps after the broker's or the `topic`'s retention has passed. If messages have
-    /// expired by then, a few new ones follow them, which the members poll.
-    pub fn clean_up(&mut self, topic: &TopicConfig, awaits_expiry: bool) -> Result<(), String> {
-        let do_expire = self.retention_ms(topic) == SHORT_RETENTION_MS;
-        if awaits_expiry && (do_expire || self.settings.config.retention_ms == SHORT_RETENTION_MS) {
-            self.sleep(SHORT_RETENTION_MS + 1);
+    /// Cleans up, perhaps after the broker's or the `topic`'s retention has passed.
+    pub fn clean_up(&mut self, topic: &TopicConfig, expiry: Expiry) -> Result<(), String> {
+        let do_expire = self.settings.retention_ms(topic) == SHORT_RETENTION_MS;
+        let is_short = do_expire || self.settings.config.retention_ms == SHORT_RETENTION_MS;
+        if is_short && expiry != Expiry::NotAwaited {
+            self.wait(SHORT_RETENTION_MS + 1);
         }
-        if awaits_expiry && do_expire {
+        if do_expire && matches!(expiry, Expiry::AllButWaiting | Expiry::AllButPolled) {
             self.publish(topic, 4, Keys::Distinct, Size::Small)?;
-            for group in 0..self.groups.len() {
-                for member in self.members(group) {
-                    self.poll(group, member, 30)?;
-                }
-            }
+        }
+        if do_expire && expiry == Expiry::AllButPolled {
+            (0..self.groups.len()).try_for_each(|group| self.all_poll(group, 30))?;
         }
         self.run.step("cleanup_expired");
         self.if_written("cleanup_expired", |broker| broker.cleanup_expired());
@@ -165,7 +153,12 @@ impl<'a> Clients<'a> {
         (0..self.groups.len()).for_each(|group| self.prepare_rebalance(group));
         self.run.step(format!("create_topic {}", topic.name));
         let result = self.broker.create_topic(topic.clone());
-        result.map_err(|error| format!("a new topic was refused with {error:?} (1.1)"))
+        result.map_err(|error| {
+            format!(
+                "a new topic was refused with {error:?} ({})",
+                version::TOPICS
+            )
+        })
     }
 
     /// Calls `create_topic` with a name that is taken, or else replaces the topic while its readers
@@ -204,11 +197,16 @@ impl<'a> Clients<'a> {
     fn make(&mut self, topic: &TopicConfig, count: usize, keys: Keys, size: Size) -> Vec<Message> {
         let numbers = self.sent.len()..self.sent.len() + count;
         let limit = self.settings.config.max_message_size;
-        let retention = Duration::from_millis(self.retention_ms(topic));
+        let retention = Duration::from_millis(self.settings.retention_ms(topic));
         let mut messages = Vec::new();
         for number in numbers.clone() {
-            let mut message = message("");
-            message.payload = number.to_le_bytes().to_vec();
+            let mut message = Message {
+                id: format!("m{number}"),
+                key: None,
+                payload: number.to_le_bytes().to_vec(),
+                headers: HashMap::new(),
+                timestamp: self.time.now(),
+            };
             match size {
                 Size::Empty => message.payload.clear(),
                 Size::Large => message.payload.resize(limit.min(140_000) / 2, 0xff),
@@ -269,15 +267,20 @@ impl<'a> Clients<'a> {
         size: Size,
     ) -> Result<(), String> {
         self.create_if_new(topic)?;
-        for (number, message) in (self.sent.len()..).zip(self.make(topic, count, keys, size)) {
+        let first = self.sent.len();
+        for (number, message) in (first..).zip(self.make(topic, count, keys, size)) {
             match self.broker.publish(&topic.name, message) {
                 Ok(result) => self.accept(number, Some(&result)),
                 Err(error) if size == Size::Small => {
-                    return Err(format!("message {number} was refused with {error:?} (1.2)"));
+                    return Err(format!(
+                        "message {number} was refused with {error:?} ({})",
+                        version::PUBLISHING
+                    ));
                 }
                 Err(_) => self.run.step(format!("publish refuses message {number}")),
             }
         }
+        self.show_places(topic, first);
         Ok(())
     }
 
@@ -295,15 +298,26 @@ impl<'a> Clients<'a> {
         if let Some(Ok(results)) = result {
             self.run.step("publish_batch accepts them");
             (0..count).for_each(|index| self.accept(first + index, results.get(index)));
+            self.show_places(topic, first);
         }
         Ok(())
+    }
+
+    /// Logs the partitions of the messages from the number `first` on.
+    fn show_places(&self, topic: &TopicConfig, first: usize) {
+        let new = &self.sent[first..];
+        if topic.partitions > 1 && new.len() <= MAX_SHOWN_PLACES {
+            let places: Vec<_> = new.iter().filter_map(|it| it.partition).collect();
+            self.run
+                .step(format!("they go to the partitions {places:?}"));
+        }
     }
 
     /// A new owner may wait for the timeout. If that is too long for a test, the members therefore
     /// finish their work first.
     fn prepare_rebalance(&mut self, group: usize) {
         self.groups[group].epoch += 1;
-        if !self.has_short_timeout() {
+        if !self.can_await_timeout() {
             self.acknowledge_all(group);
         }
     }
@@ -325,7 +339,9 @@ impl<'a> Clients<'a> {
             .step(format!("{member} joins {} for {topics:?}", group.name));
         self.broker
             .join_group(id(group.name), id(member), topics.clone(), group.semantics)
-            .map_err(|error| format!("the join was refused with {error:?} (1.3)"))?;
+            .map_err(|error| {
+                format!("the join was refused with {error:?} ({})", version::GROUPS)
+            })?;
         group.topics.extend(topics.clone());
         let held = BTreeMap::new();
         group.members.insert(member, Member { topics, held });
@@ -341,7 +357,8 @@ impl<'a> Clients<'a> {
             group.replayable = self.sent.len();
         }
         let result = self.broker.leave_group(&id(group.name), &id(member));
-        result.map_err(|error| format!("the leave was refused with {error:?} (1.3)"))
+        result
+            .map_err(|error| format!("the leave was refused with {error:?} ({})", version::GROUPS))
     }
 
     pub fn rebalance(&mut self, group: usize) {
@@ -358,7 +375,7 @@ impl<'a> Clients<'a> {
         max: usize,
     ) -> Result<Vec<Delivery>, String> {
         let name = self.groups[group].name;
-        let time = Instant::now();
+        let time = self.time.now();
         let result = self.broker.poll(&id(name), &id(member), max, POLL_TIMEOUT);
         let deliveries = result.iter().flatten().filter_map(|it| {
             Some(Delivery {
@@ -376,14 +393,22 @@ impl<'a> Clients<'a> {
             .step(format!("{member} of {name} polls for {max}: {shown:?}"));
 
         let timeout = Duration::from_millis(self.settings.config.ack_timeout_ms);
+        let now = self.time.now();
         for delivery in &deliveries {
             self.has_delivered = true;
-            self.groups[group].record(delivery.clone(), self.rule, timeout)?;
+            self.groups[group].record(delivery.clone(), self.rule, now, timeout)?;
         }
         if self.groups[group].is_careful {
             self.acknowledge(group, member, &deliveries, false);
         }
         Ok(deliveries)
+    }
+
+    pub fn all_poll(&mut self, group: usize, max: usize) -> Result<(), String> {
+        for member in self.members(group) {
+            self.poll(group, member, max)?;
+        }
+        Ok(())
     }
 
     fn held(&mut self, group: usize, member: &str) -> Vec<Delivery> {
@@ -438,9 +463,9 @@ impl<'a> Clients<'a> {
 
     pub fn acknowledge_share(&mut self, group: usize, member: &str, percent: usize) {
         let held = self.held(group, member);
-        let done = &held[..(held.len() * percent).div_ceil(100)];
+        let done = share(&held, percent);
         // If a broker overlooks the earlier messages, they time out, which only costs points.
-        self.acknowledge(group, member, done, self.has_short_timeout());
+        self.acknowledge(group, member, done, self.can_await_timeout());
     }
 
     pub fn acknowledge_all(&mut self, group: usize) {
@@ -454,19 +479,50 @@ impl<'a> Clients<'a> {
         self.groups[group].members.keys().copied().collect()
     }
 
-    pub fn nack(&mut self, group: usize, member: &str, percent: usize) {
+    /// Returns the members that hold a message.
+    pub fn holders(&self, group: usize) -> Vec<&'static str> {
+        let members = self.groups[group].members.iter();
+        let holders = members.filter(|(_, member)| !member.held.is_empty());
+        holders.map(|(name, _)| *name).collect()
+    }
+
+    /// Returns the messages that the `member` holds, and that no other member has acknowledged.
+    fn unfinished(&mut self, group: usize, member: &str) -> Vec<Delivery> {
         let mut held = self.held(group, member);
-        let group = &mut self.groups[group];
-        held.retain(|it| group.unacknowledged.contains(&it.number));
-        let Some(failed) = held[..(held.len() * percent).div_ceil(100)].last() else {
+        held.retain(|it| self.groups[group].unacknowledged.contains(&it.number));
+        held
+    }
+
+    pub fn nack(&mut self, group: usize, member: &str, percent: usize) {
+        let held = self.unfinished(group, member);
+        self.send_nack(
+            group,
+            member,
+            share(&held, percent).last().cloned().as_slice(),
+        );
+    }
+
+    pub fn nack_in_each_partition(&mut self, group: usize, member: &str, percent: usize) {
+        let mut held = self.unfinished(group, member);
+        held.sort_by(|a, b| a.partition.cmp(&b.partition));
+        let partitions = held.chunk_by(|a, b| a.partition == b.partition);
+        let failed = partitions.filter_map(|held| share(held, percent).last().cloned());
+        self.send_nack(group, member, &failed.collect::<Vec<_>>());
+    }
+
+    fn send_nack(&mut self, group: usize, member: &str, failed: &[Delivery]) {
+        if failed.is_empty() {
             return;
-        };
+        }
+        let group = &mut self.groups[group];
         group.epoch += 1;
-        let offsets = [(failed.partition.clone(), failed.offset)].into();
-        let result = self.broker.nack(&id(group.name), &id(member), offsets);
-        let (name, number) = (group.name, failed.number);
+        let offsets = failed.iter().map(|it| (it.partition.clone(), it.offset));
+        let result = self
+            .broker
+            .nack(&id(group.name), &id(member), offsets.collect());
+        let (name, numbers) = (group.name, numbers(failed));
         self.run
-            .step(format!("{member} of {name} nacks {number}: {result:?}"));
+            .step(format!("{member} of {name} nacks {numbers:?}: {result:?}"));
     }
 
     /// Polls, and commits the offset of the first message.
@@ -531,6 +587,15 @@ impl<'a> Clients<'a> {
         }
         Ok(())
     }
+}
+
+fn id(name: &str) -> String {
+    name.to_owned()
+}
+
+/// Returns the first `percent` of the `deliveries`, rounded up.
+fn share(deliveries: &[Delivery], percent: usize) -> &[Delivery] {
+    &deliveries[..(deliveries.len() * percent).div_ceil(100)]
 }
 
 fn numbers(deliveries: &[Delivery]) -> Vec<usize> {

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::{Duration, Instant};
 
+use super::version::{GUARANTEES, NEW_OWNER_SKIPS_DONE, ONE_MEMBER, POLLING};
 use crate::{DeliverySemantics, Offset, PartitionId, TopicId};
 
 pub type Partition = (TopicId, PartitionId);
@@ -85,8 +86,25 @@ impl Group {
         self.unacknowledged.retain(|number| !matches(*number));
     }
 
-    /// Records a delivery, and fails if it breaks the `rule`.
-    pub fn record(&mut self, new: Delivery, rule: Rule, timeout: Duration) -> Result<(), String> {
+    /// Says who has last got a message, and under which offset.
+    pub fn describe_latest(&self, number: usize) -> String {
+        let Delivery {
+            member,
+            partition,
+            offset,
+            ..
+        } = &self.latest[&number];
+        format!("{member} has last got it, as offset {offset} of {partition:?}")
+    }
+
+    /// Records a delivery by a poll that has ended `now`, and fails if it breaks the `rule`.
+    pub fn record(
+        &mut self,
+        new: Delivery,
+        rule: Rule,
+        now: Instant,
+        timeout: Duration,
+    ) -> Result<(), String> {
         let number = new.number;
         let is_first = self.missing.remove(&number);
         let newest = self.newest.entry(new.partition.clone()).or_default();
@@ -102,7 +120,7 @@ impl Group {
         if rule == Rule::Order && is_first && number < newest {
             return Err(format!(
                 "{} for the first time after message {newest}, but partition {:?} must be \
-                 delivered in the order of publication (1.4)",
+                 delivered in the order of publication ({POLLING})",
                 event(),
                 new.partition
             ));
@@ -111,27 +129,31 @@ impl Group {
             return Ok(());
         };
 
-        let is_in_time = earlier.time.elapsed() < timeout;
-        let broken = match (rule, self.semantics) {
+        let is_in_time = now - earlier.time < timeout;
+        let (broken, section) = match (rule, self.semantics) {
             (Rule::AtMostOnce, DeliverySemantics::AtMostOnce) => {
-                "`AtMostOnce` must repeat no message (1.5)"
+                ("`AtMostOnce` must repeat no message", GUARANTEES)
             }
-            (Rule::ExactlyOnce, DeliverySemantics::ExactlyOnce) if is_in_time => {
-                "`ExactlyOnce` must repeat no acknowledged message (1.5)"
-            }
+            (Rule::ExactlyOnce, DeliverySemantics::ExactlyOnce) if is_in_time => (
+                "`ExactlyOnce` must repeat no acknowledged message",
+                GUARANTEES,
+            ),
             (Rule::OneMember, _) if is_in_time && earlier.member != new.member => {
                 // Repeating only a partition's last acknowledged message just costs points.
-                let is_done = self.is_careful && number < newest;
+                let is_done = NEW_OWNER_SKIPS_DONE && self.is_careful && number < newest;
                 if earlier.epoch != new.epoch && !is_done {
                     return Ok(());
                 }
-                "a message may go to a second member only if it is due for redelivery (1.3)"
+                (
+                    "a message may go to a second member only if it is due for redelivery",
+                    ONE_MEMBER,
+                )
             }
             _ => return Ok(()),
         };
         let first = earlier.member;
         Err(format!(
-            "{}, which {first} had got before, but {broken}",
+            "{}, which {first} had got before, but {broken} ({section})",
             event()
         ))
     }
