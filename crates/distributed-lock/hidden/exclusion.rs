@@ -5,7 +5,9 @@ use std::time::Duration;
 use testbed::{MANY, in_setup};
 
 use super::ledger::{Rule, check_random_requests};
-use super::{Desk, LOCK_COUNT, NANOSECOND, check, is_written, ms, names, side_call};
+use super::{
+    Desk, LOCK_COUNT, NANOSECOND, check, check_histories, driver, is_written, ms, names, side_call,
+};
 use crate::{Clock, LockGuard};
 
 #[test]
@@ -30,6 +32,7 @@ fn a_held_lock_is_refused_to_everybody() {
         );
     }
     check_random_requests(Rule::OneHolder);
+    check_histories(driver::Rule::OneHolder);
     many_locks_stay_held(&mut desk);
 }
 
@@ -196,6 +199,7 @@ fn a_lease_that_has_ended_is_never_renewed() {
         );
     }
     check_random_requests(Rule::LeasesEnd);
+    check_histories(driver::Rule::Expiry);
 }
 
 #[test]
@@ -232,6 +236,7 @@ fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
                 old token and by another client";
     check(done, desk.valid("door", third), false, rule);
     check_random_requests(Rule::OnlyTheHolder);
+    check_histories(driver::Rule::OnlyTheHolder);
 }
 
 #[test]

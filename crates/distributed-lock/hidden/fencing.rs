@@ -2,7 +2,7 @@
 //! lock.
 
 use super::ledger::{Rule, check_random_requests};
-use super::{Desk, Random, check, has_guards, is_written, ms, side_call};
+use super::{Desk, Random, check, check_histories, driver, has_guards, is_written, ms, side_call};
 
 /// A time that outlasts both a lease of 10,000 ms and one of the default length.
 const PAST_THE_LEASE: u64 = 40_000;
@@ -26,6 +26,7 @@ impl Store {
 #[test]
 fn each_grant_has_a_greater_token_than_all_before_it() {
     check_random_requests(Rule::TokensRise);
+    check_histories(driver::Rule::Tokens);
     tokens_rise_however_leases_end();
 }
 

@@ -1,7 +1,7 @@
 //! Criterion "guards": locks that renew and release themselves.
 
 use super::model::{self, Feature};
-use super::{Desk, check, ms, name, names, side_call};
+use super::{Desk, check, check_histories, driver, ms, name, names, side_call};
 use crate::LockGuard;
 
 const LATE_ALARM: &str = "An alarm that runs late must still renew the lease, as long as the \
@@ -123,6 +123,7 @@ fn a_lock_whose_guard_is_gone_becomes_free() {
             "Once its guard has been dropped, a lock must not stay held forever. (1.5)",
         );
     }
+    check_histories(driver::Rule::DroppedGuard);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Most hidden tests send scripted requests to a `Desk`, which is a service on the test clock of
 //! `clock`. The tests of essential rules also send random `requests` through `ledger`, which
-//! holds the service to what it has told its clients.
+//! holds the service to what it has told its clients. They also run the `driver` of the syllabus
+//! version, which has longer histories and draws all settings. `version` gives it the test clock.
 //!
 //! Each of the other modules tests one criterion, except that `exclusion`, `threads` and `delays`
 //! share "one holder at a time", and that most tests which need a guard count for "guards". `model`
@@ -31,7 +32,16 @@ mod renewing;
 mod requests;
 mod sessions;
 mod threads;
+mod version;
 // end generated
+
+#[allow(
+    dead_code,
+    unused_imports,
+    reason = "the syllabus version uses more of its driver"
+)]
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 
 use std::collections::HashMap;
 use std::mem::ManuallyDrop;
@@ -304,6 +314,25 @@ fn has_guards() -> bool {
         );
         Some((answers, ManuallyDrop::into_inner(guard)))
     })
+}
+
+/// Checks a `rule` with the syllabus version's driver, if the submission has the calls that it needs.
+#[track_caller]
+fn check_histories(rule: driver::Rule) {
+    let has_calls = is_written(|desk| {
+        desk.release("door", "alice", 1);
+        desk.renew("door", "alice", 1, None);
+        desk.valid("door", 1)
+    });
+    if !has_calls {
+        return;
+    }
+    let guards = if has_guards() {
+        driver::Guards::Many
+    } else {
+        driver::Guards::None
+    };
+    driver::check(&[rule], guards, 0..79);
 }
 
 /// Returns `count` distinct lock names, starting with the edge cases.

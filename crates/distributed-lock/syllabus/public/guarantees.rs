@@ -1,12 +1,12 @@
 //! The essential rules of the service. `check` tests one of them on random histories.
 
-use super::driver::{Rule, check};
+use super::driver::{Guards, Rule, check};
 use super::{LEASES, Service, tick_for, wait_for_expiry};
 
 /// Section 1.1.
 #[test_kit::test]
 fn a_lock_has_one_holder_at_a_time() {
-    check(Rule::Exclusion, 40);
+    check(&[Rule::OneHolder, Rule::OnlyTheHolder], Guards::None, 0..40);
 }
 
 /// Section 1.1.
@@ -31,7 +31,7 @@ fn a_renewed_lease_is_not_ended_early() {
 /// Section 1.2.
 #[test_kit::test]
 fn tokens_grow_after_releases_and_expiries() {
-    check(Rule::Tokens, 40);
+    check(&[Rule::Tokens], Guards::Few, 0..59);
 }
 
 /// Section 1.4.
@@ -54,5 +54,5 @@ fn an_expired_lease_is_never_valid() {
 /// Section 1.4.
 #[test_kit::test]
 fn the_next_client_gets_an_expired_lock() {
-    check(Rule::Expiry, 40);
+    check(&[Rule::Expiry], Guards::None, 0..40);
 }

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use super::driver::{Rule, check};
+use super::driver::{check_guards, check_live_guards};
 use super::{FREE_LOCK, LEASES, Service, guard, tick_for};
 
 /// Ticks for up to 2 s, and returns whether Eve then gets the lock.
@@ -16,13 +16,13 @@ fn becomes_free(service: &mut Service, lock: &str) -> bool {
 /// Section 1.8.
 #[test_kit::test]
 fn a_dropped_guard_frees_its_own_lock_and_no_other() {
-    check(Rule::Guards, 40);
+    check_guards(0..40);
 }
 
 /// Section 1.8.
 #[test_kit::test]
 fn a_live_guard_keeps_its_lock() {
-    check(Rule::LiveGuard, 21);
+    check_live_guards(0..36);
 }
 
 /// Section 1.8.

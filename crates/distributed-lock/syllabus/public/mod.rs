@@ -1,34 +1,17 @@
 //! The syllabus's scenarios, the tests of the essential rules, and their helpers.
 
-use std::collections::HashMap;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use crate::{
-    AcquireResult, FencingToken, LockClient, LockError, LockGuard, LockService, LockServiceConfig,
-    LockServiceEvent,
-};
+use crate::{LockClient, LockError, LockGuard, LockServiceConfig, LockServiceEvent};
 
 pub(super) mod driver;
 pub(super) mod guarantees;
 pub(super) mod guards;
-mod model;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+mod version;
 
-type Answer<T> = Result<T, LockError>;
-
-pub(super) fn ms(millis: u64) -> Duration {
-    Duration::from_millis(millis)
-}
-
-/// A lease as its holder knows it.
-#[derive(Clone)]
-pub(super) struct Grant {
-    pub lock: String,
-    pub client: String,
-    pub token: FencingToken,
-    pub expires_at: Instant,
-}
+pub(super) use driver::{Grant, Service, ms};
 
 pub(super) fn wait_for_expiry(grant: &Grant) {
     std::thread::sleep(grant.expires_at.saturating_duration_since(Instant::now()) + ms(2));
@@ -57,64 +40,22 @@ pub(super) fn guard(service: &mut Service, lock: &str, lease: u64) -> Result<Loc
     )
 }
 
-/// A lock service with shorter calls, whose durations are in milliseconds.
-pub(super) struct Service {
-    pub inner: LockService,
-}
-
 impl Service {
     pub fn new() -> Self {
-        let inner = LockService::new(LockServiceConfig::default());
-        Self { inner }
+        Self::with_config(LockServiceConfig::default())
     }
 
     pub fn with(default_lease_duration: u64, cleanup_interval: u64) -> Self {
-        let inner = LockService::new(LockServiceConfig {
+        Self::with_config(LockServiceConfig {
             default_lease_duration,
             cleanup_interval,
             ..Default::default()
-        });
-        Self { inner }
-    }
-
-    pub fn ask(&mut self, lock: &str, client: &str, lease: Option<u64>) -> Answer<AcquireResult> {
-        self.inner
-            .try_acquire(lock.into(), client.into(), lease.map(ms), HashMap::new())
-    }
-
-    pub fn try_grant(&mut self, lock: &str, client: &str, lease: Option<u64>) -> Option<Grant> {
-        match self.ask(lock, client, lease) {
-            Ok(AcquireResult::Acquired {
-                fencing_token,
-                expires_at,
-            }) => Some(Grant {
-                lock: lock.into(),
-                client: client.into(),
-                token: fencing_token,
-                expires_at,
-            }),
-            _ => None,
-        }
+        })
     }
 
     pub fn grant(&mut self, lock: &str, client: &str, lease: Option<u64>) -> Grant {
         self.try_grant(lock, client, lease).unwrap_or_else(|| {
             panic!("{client} was refused {lock:?}, which no client should hold now (1.1)")
         })
-    }
-
-    pub fn release(&mut self, grant: &Grant) -> Answer<()> {
-        self.inner.release(&grant.lock, &grant.client, grant.token)
-    }
-
-    pub fn renew(&mut self, grant: &Grant, by: Option<u64>) -> Answer<Instant> {
-        self.inner
-            .renew(&grant.lock, &grant.client, grant.token, by.map(ms))
-    }
-
-    pub fn is_valid(&self, grant: &Grant) -> bool {
-        self.inner
-            .is_valid(&grant.lock, grant.token)
-            .unwrap_or(false)
     }
 }
