@@ -10,6 +10,7 @@ use testbed::{MANY, check, check_eq};
 
 use super::accounting::{FOREVER, Shutdown, shut_down_after_outage};
 use super::backend::{Backend, EXPORTED_OR_COUNTED, FLUSH, NO_DUPLICATES, accounted_for};
+use super::driver::{self, Rule};
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};
 use super::jaeger_losses;
 use super::numbered_spans::{end_all, tracer};
@@ -36,6 +37,7 @@ fn all_spans_are_exported_and_none_twice() {
             let overlap = Overlap::new(Rival::TracerThread, trigger).with_delay(OVER_A_SECOND);
             scope.spawn(|| overlap.check())
         });
+        driver::check(Rule::Export, 0..17);
         scenarios.into_iter().for_each(join);
     });
 }

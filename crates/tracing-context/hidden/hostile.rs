@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 
 use testbed::{check_eq, in_setup};
 
+use super::driver;
 use super::header_inputs::{Headers, parent_header, remote_context};
 use super::hostile_texts::for_each_text;
 use super::if_implemented;
@@ -33,6 +34,7 @@ fn no_header_makes_a_service_panic() {
         catch_unwind(|| parse(text))
             .map_err(|_| explain("Parsing this text as an id, traceparent or tracestate"))
     });
+    driver::check_damaged_headers(0..40);
 }
 
 #[test]

@@ -16,7 +16,8 @@
 //! once on the submission.
 //!
 //! `spec.json` lists the tests of the essential rules. Each combines its rule with the other
-//! features of the library, and tolerates mistakes that leave the rule intact.
+//! features of the library, and tolerates mistakes that leave the rule intact. The rules that the
+//! syllabus version has too are also checked by its `driver`, which `version` adapts to the handout.
 
 // generated: modules
 mod accounting;
@@ -48,7 +49,11 @@ mod spans;
 mod trace_state;
 mod traceparent;
 mod unusual_success;
+mod version;
 // end generated
+
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 
 use std::panic;
 

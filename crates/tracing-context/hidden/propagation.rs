@@ -8,7 +8,7 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, 
 use super::header_inputs::{
     ALL_FLAGS, Headers, damaged, digits, parent_header, remote_context, tracestates,
 };
-use super::{if_implemented, reference};
+use super::{driver, if_implemented, reference};
 use crate::{
     Carrier, CompositePropagator, Propagator, SpanId, TraceContext, TraceFlags, TraceId,
     W3CTraceContextPropagator,
@@ -40,6 +40,7 @@ fn what_is_injected_is_extracted() {
         contexts_survive_a_round_trip("a composite of W3C between two other formats", &composite);
     });
     a_malformed_state_does_not_end_the_trace();
+    driver::check_valid_headers(0..19);
 }
 
 /// The parts of a context that travel to the next service.

@@ -1,6 +1,7 @@
 //! Spans: what they record, and when they end.
 
 use std::fmt;
+use std::mem::ManuallyDrop;
 use std::ops::Range;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
@@ -12,13 +13,16 @@ use testbed::{MANY, check_eq};
 
 use super::backend::{Backend, FLUSH};
 use super::doubles::submission_side::Wall;
-use super::header_inputs::remote_context;
+use super::driver::{self, Rule};
+use super::header_inputs::{Headers, remote_context};
 use super::jaeger_losses::can_export;
 use super::lineage::{check_parents_reach_jaeger, for_each_child};
 use super::numbered_spans::{HAS_DETAILS, tracer};
 use super::scheduling::drop_in_a_panic;
-use super::{KINDS, SEVERITIES};
-use crate::{AlwaysOnSampler, AttributeValue, TraceFlags, Tracer};
+use super::{KINDS, SEVERITIES, if_implemented};
+use crate::{
+    AlwaysOnSampler, AttributeValue, Propagator, TraceFlags, Tracer, W3CTraceContextPropagator,
+};
 
 #[test]
 fn a_span_is_exported_once_however_it_ends() {
@@ -119,6 +123,27 @@ fn each_span_is_recorded_directly_below_its_parent() {
     if can_export() {
         check_parents_reach_jaeger();
     }
+    if can_propagate_and_flush() {
+        driver::check(Rule::Tree, 0..39);
+    }
+}
+
+/// Whether the submission has the calls of other steps that the driver makes.
+fn can_propagate_and_flush() -> bool {
+    let calls = || {
+        let mut context = remote_context(TraceFlags::SAMPLED);
+        context.trace_state = "shop=1".to_owned();
+        let mut headers = Headers::of(&[]);
+        W3CTraceContextPropagator.inject(&context, &mut headers);
+        W3CTraceContextPropagator.extract(&headers);
+
+        // If a call panics, dropping the tracer could panic too, and abort the process.
+        let tracer = ManuallyDrop::new(tracer(Backend::new()));
+        drop(tracer.span("order").start());
+        tracer.flush();
+        drop(ManuallyDrop::into_inner(tracer));
+    };
+    if_implemented(calls).is_some()
 }
 
 /// A value of each type that converts into an `AttributeValue`.

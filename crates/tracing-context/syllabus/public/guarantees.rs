@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, RwLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -61,19 +61,30 @@ impl SpanExporter for Names {
 }
 
 /// Some races show only once in thousands of calls.
+///
+/// If flushes overlap, the next one after a span's end may be another thread's. A span therefore
+/// counts as missing only if the calls that are under way do not export it either.
 fn racing_flushes_find_their_spans() {
     let names = Arc::new(Names::default());
     let tracer = Tracer::new("test-service", Arc::new(AlwaysOnSampler), names.clone());
     let deadline = Instant::now() + Duration::from_millis(300);
     let next_number = AtomicUsize::new(0);
     let missing = AtomicUsize::new(0);
+    // Each call holds this for reading, so a writer waits for them, and keeps new ones from starting.
+    let calls = RwLock::new(());
+    let call = |action: &dyn Fn()| {
+        let _under_way = calls.read().unwrap();
+        action();
+    };
+    let is_exported = |name: &str| names.0.lock().unwrap().remove(name);
     let work = || {
         while Instant::now() < deadline {
             let name = next_number.fetch_add(1, Ordering::SeqCst).to_string();
-            drop(tracer.span(name.as_str()).start());
-            tracer.flush();
-            if !names.0.lock().unwrap().remove(&name) {
-                missing.fetch_add(1, Ordering::SeqCst);
+            call(&|| drop(tracer.span(name.as_str()).start()));
+            call(&|| tracer.flush());
+            if !is_exported(&name) {
+                let _quiet = calls.write().unwrap();
+                missing.fetch_add(usize::from(!is_exported(&name)), Ordering::SeqCst);
             }
         }
     };
@@ -85,7 +96,7 @@ fn racing_flushes_find_their_spans() {
     assert_eq!(
         missing.into_inner(),
         0,
-        "the number of spans that were not exported when the next flush on their own thread \
-         returned, while 8 threads ended spans and flushed"
+        "the number of spans that were not exported after a flush on their own thread and all \
+         calls that overlapped it, while 8 threads ended spans and flushed"
     );
 }

@@ -2,11 +2,9 @@
 
 pub(super) mod driver;
 pub(super) mod guarantees;
-pub(super) mod headers;
 pub(super) mod histories;
-mod player;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
-mod service;
+mod version;
 
 pub(super) use scenarios::{Headers, batches, exported, names};

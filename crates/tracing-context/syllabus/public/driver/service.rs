@@ -1,16 +1,31 @@
 //! A tracer with a backend that counts what arrives, and the threads that share it.
 
-use std::collections::HashMap;
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize};
 use std::sync::{Arc, Barrier, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::{ExportError, Sampler, Span, SpanExporter, SpanId, TraceContext, Tracer};
+use super::rules::Exports;
+use super::steps::UNSAMPLED;
+use super::version::new_tracer;
+use crate::{ExportError, Sampler, Span, SpanExporter, TraceContext, Tracer};
 
-/// A tracer may limit its buffer to this many spans (1.6).
+/// A tracer may limit its buffer to this many spans.
 pub const MAX_WAITING: usize = 1_000;
+
+/// Samples by a span's name. It refuses everything while it `is_too_late`, because the decision at
+/// a span's start is final.
+#[derive(Default)]
+pub struct ByName {
+    pub is_too_late: AtomicBool,
+}
+
+impl Sampler for ByName {
+    fn should_sample(&self, _: &TraceContext, name: &str) -> bool {
+        name != UNSAMPLED && !self.is_too_late.load(SeqCst)
+    }
+}
 
 #[derive(Default)]
 pub struct Backend {
@@ -41,57 +56,22 @@ impl SpanExporter for Backend {
 pub struct Service {
     pub tracer: Tracer,
     pub backend: Arc<Backend>,
-    /// The sampled spans that have ended since the last check.
-    due: Vec<SpanId>,
-    /// The number of all spans that have ended since then.
-    pub waiting: usize,
-    /// For each id, how many spans have ended, and how many have arrived.
-    counts: HashMap<SpanId, (usize, usize)>,
+    pub exports: Exports,
 }
 
 impl Service {
-    pub fn new(sampler: Arc<dyn Sampler>) -> Self {
+    pub fn new(sampler: Arc<dyn Sampler>, max_batch: Option<usize>) -> Self {
         let backend = Arc::new(Backend::default());
         Self {
-            tracer: Tracer::new("shop", sampler, backend.clone()),
+            tracer: new_tracer(sampler, backend.clone(), max_batch),
             backend,
-            due: Vec::new(),
-            waiting: 0,
-            counts: HashMap::new(),
+            exports: Exports::default(),
         }
     }
 
-    pub fn note_end(&mut self, id: SpanId, is_sampled: bool) {
-        self.counts.entry(id).or_default().0 += 1;
-        self.waiting += 1;
-        if is_sampled {
-            self.due.push(id);
-        }
-    }
-
-    /// Returns the spans that have arrived, and whether the flush that has just ended did its job.
-    pub fn take_arrived(&mut self) -> (Vec<TraceContext>, Result<(), String>) {
-        let arrived = std::mem::take(&mut *self.backend.arrived.lock().unwrap());
-        let due = std::mem::take(&mut self.due);
-        self.waiting = 0;
-        let arrived_ids = arrived.iter().map(|it| it.span_id);
-        for id in arrived_ids.clone() {
-            self.counts.entry(id).or_default().1 += 1;
-        }
-
-        let mut checked = due.into_iter().chain(arrived_ids);
-        let wrong = checked.find(|id| {
-            let (ended, exported) = self.counts[id];
-            ended > 0 && ended != exported
-        });
-        let verdict = wrong.map_or(Ok(()), |id| {
-            Err(format!(
-                "by the end of the flush, span {:016x} was exported {} times, but each sampled \
-                 span that has ended must be exported exactly once (1.6)",
-                id.0, self.counts[&id].1
-            ))
-        });
-        (arrived, verdict)
+    /// Returns the spans that have arrived since the last call.
+    pub fn take_arrived(&self) -> Vec<TraceContext> {
+        std::mem::take(&mut *self.backend.arrived.lock().unwrap())
     }
 
     /// Lets three threads end spans, while `flushers` more threads flush again and again. They keep
@@ -132,6 +112,7 @@ impl Service {
                 .flat_map(|it| it.expect("a thread panicked"))
                 .collect()
         });
-        ids.into_iter().for_each(|id| self.note_end(id, true));
+        ids.into_iter()
+            .for_each(|id| self.exports.note_end(id, true));
     }
 }

@@ -1,6 +1,5 @@
-//! Plays the steps of a random history, and checks each child and each flush.
+//! Plays the steps of a random history, and lets the `rules` judge each child and each flush.
 
-use std::collections::{HashMap, HashSet};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::SeqCst;
@@ -9,9 +8,11 @@ use std::time::Duration;
 
 use test_kit::Run;
 
-use super::driver::{ByName, Ending, Rule, Settings, Step, UNSAMPLED};
-use super::headers::request;
-use super::service::{MAX_WAITING, Service};
+use super::headers::{Headers, request};
+use super::rules::{Heritage, Rule, Tree};
+use super::service::{ByName, MAX_WAITING, Service};
+use super::steps::{Ending, Settings, Step, UNSAMPLED};
+use super::version::{MAY_SAMPLE_AGAIN, PROPAGATION, SAMPLER_DECIDES_EXPORT};
 use crate::SpanKind::{Client, Consumer, Internal, Producer, Server};
 use crate::{ActiveSpan, AlwaysOnSampler, Propagator, Sampler, SpanBuilder, SpanId, TraceContext};
 use crate::{TraceFlags, TraceId, W3CTraceContextPropagator as W3c};
@@ -32,40 +33,13 @@ pub fn start(builder: SpanBuilder, details: usize) -> ActiveSpan {
     span
 }
 
-/// What a child takes from its parent.
-#[derive(Debug, Clone, PartialEq)]
-struct Heritage {
-    trace: TraceId,
-    parent: Option<SpanId>,
-    is_sampled: bool,
-    state: String,
-}
-
-impl Heritage {
-    fn from_parent(it: &TraceContext) -> Self {
-        Self {
-            parent: Some(it.span_id),
-            ..Self::of_child(it)
-        }
-    }
-
-    fn of_child(it: &TraceContext) -> Self {
-        Self {
-            trace: it.trace_id,
-            parent: it.parent_span_id,
-            is_sampled: it.flags.is_sampled(),
-            state: it.trace_state.clone(),
-        }
-    }
-}
-
 struct OpenSpan {
     span: ActiveSpan,
     service: usize,
     is_sampled: bool,
 }
 
-pub struct History<'a> {
+pub struct Cluster<'a> {
     rule: Rule,
     settings: &'a Settings,
     /// Whether the solution has the calls that set a span's details, which a pass does not need.
@@ -78,12 +52,10 @@ pub struct History<'a> {
     by_name: Arc<ByName>,
     /// Each context that can become a parent, and what its children must inherit.
     contexts: Vec<(TraceContext, Heritage)>,
-    /// The trace and the parent with which each span has started.
-    places: HashMap<SpanId, (TraceId, Option<SpanId>)>,
-    ids: HashSet<(TraceId, SpanId)>,
+    tree: Tree,
 }
 
-impl<'a> History<'a> {
+impl<'a> Cluster<'a> {
     pub fn new(rule: Rule, settings: &'a Settings, has_details: bool, run: &'a Run) -> Self {
         let by_name = Arc::new(ByName::default());
         let sampler: Arc<dyn Sampler> = if settings.samples_all {
@@ -98,11 +70,10 @@ impl<'a> History<'a> {
             is_spoiled: false,
             run,
             open: Vec::new(),
-            services: [sampler.clone(), sampler].map(Service::new),
+            services: [sampler.clone(), sampler].map(|it| Service::new(it, settings.max_batch)),
             by_name,
             contexts: Vec::new(),
-            places: HashMap::new(),
-            ids: HashSet::new(),
+            tree: Tree::default(),
         }
     }
 
@@ -182,24 +153,10 @@ impl<'a> History<'a> {
     }
 
     fn check_child(&mut self, child: &TraceContext, expected: &Heritage) -> Result<(), String> {
-        if self.rule != Rule::Tree {
-            return Ok(());
+        match self.rule {
+            Rule::Tree => self.tree.check_child(child, expected),
+            Rule::Export => Ok(()),
         }
-        let actual = Heritage::of_child(child);
-        if actual != *expected {
-            return Err(format!(
-                "a child has {actual:x?}, expected {expected:x?} (1.3)"
-            ));
-        }
-        self.ids
-            .extend(child.parent_span_id.map(|it| (child.trace_id, it)));
-        if !self.ids.insert((child.trace_id, child.span_id)) {
-            return Err(format!(
-                "a child got the id {:016x}, which another span of its trace has (1.3)",
-                child.span_id.0
-            ));
-        }
-        Ok(())
     }
 
     fn start(
@@ -226,17 +183,22 @@ impl<'a> History<'a> {
             context.span_id.0
         ));
 
-        let mut is_sampled = self.settings.samples_all || name != UNSAMPLED;
+        let flag = context.flags.is_sampled();
+        let mut is_chosen = self.settings.samples_all || name != UNSAMPLED;
         if let Some((parent, mut expected)) = parent {
             self.check_child(&parent.child(), &expected)?;
-            // The tracer may follow the parent's flag, or ask the sampler again.
-            let flag = context.flags.is_sampled();
-            is_sampled &= expected.is_sampled || flag;
-            expected.is_sampled = flag;
+            is_chosen &= expected.is_sampled || flag;
+            if MAY_SAMPLE_AGAIN {
+                expected.is_sampled = flag;
+            }
             self.check_child(&context, &expected)?;
         }
-        self.places
-            .insert(context.span_id, (context.trace_id, context.parent_span_id));
+        let is_sampled = if SAMPLER_DECIDES_EXPORT {
+            is_chosen
+        } else {
+            flag
+        };
+        self.tree.note_start(&context);
         self.contexts
             .push((context.clone(), Heritage::from_parent(&context)));
         self.open.push(OpenSpan {
@@ -257,7 +219,7 @@ impl<'a> History<'a> {
         let id = span.context().span_id;
         self.run
             .step(format!("span {:016x} ends by {ending:?}", id.0));
-        self.services[service].note_end(id, is_sampled);
+        self.services[service].exports.note_end(id, is_sampled);
         self.by_name.is_too_late.store(true, SeqCst);
         match ending {
             Ending::End => drop(span.end()),
@@ -273,7 +235,7 @@ impl<'a> History<'a> {
 
     fn make_room(&mut self, service: usize, count: usize) -> Result<(), String> {
         // The tracer may still hold the span of a failed export.
-        if self.services[service].waiting + count < MAX_WAITING {
+        if self.services[service].exports.waiting + count < MAX_WAITING {
             return Ok(());
         }
         self.run.step(format!("service {service} flushes"));
@@ -285,7 +247,7 @@ impl<'a> History<'a> {
         let service = &mut self.services[service];
         for _ in 0..count {
             let id = service.tracer.span("order").start().context().span_id;
-            service.note_end(id, true);
+            service.exports.note_end(id, true);
         }
         Ok(())
     }
@@ -309,7 +271,7 @@ impl<'a> History<'a> {
         if has_bad_state {
             context.trace_state = "no pair".to_owned();
         }
-        let mut headers = super::Headers::default();
+        let mut headers = Headers::default();
         if reuses && !context.trace_state.is_empty() {
             let mut earlier = context.child();
             earlier.flags = TraceFlags::with_sampled(!heritage.is_sampled);
@@ -330,7 +292,9 @@ impl<'a> History<'a> {
 
     fn receive(&mut self, found: Option<TraceContext>, heritage: Heritage) -> Result<(), String> {
         match (found, self.rule) {
-            (None, Rule::Tree) => return Err("`extract` found no context (1.3)".to_owned()),
+            (None, Rule::Tree) => {
+                return Err(format!("`extract` found no context ({PROPAGATION})"));
+            }
             (None, Rule::Export) => {}
             (Some(context), Rule::Tree) => {
                 self.check_child(&context.child(), &heritage)?;
@@ -351,21 +315,14 @@ impl<'a> History<'a> {
         } else {
             service.tracer.flush();
         }
-        let (arrived, verdict) = service.take_arrived();
-        if self.rule == Rule::Export {
-            return verdict;
+        let arrived = service.take_arrived();
+        let verdict = service.exports.check_flush(&arrived);
+        match self.rule {
+            Rule::Export => verdict,
+            Rule::Tree => arrived
+                .iter()
+                .try_for_each(|it| self.tree.check_exported(it)),
         }
-        for span in arrived {
-            let actual = (span.trace_id, span.parent_span_id);
-            if let Some(expected) = self.places.get(&span.span_id).filter(|it| **it != actual) {
-                return Err(format!(
-                    "span {:016x} was exported with the trace and parent {actual:x?}, expected \
-                     {expected:x?} (1.3)",
-                    span.span_id.0
-                ));
-            }
-        }
-        Ok(())
     }
 
     pub fn finish(&mut self) -> Result<(), String> {
