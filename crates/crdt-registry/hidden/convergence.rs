@@ -5,6 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use testbed::{MANY, check_eq};
 
+use super::driver::{self, Rule};
 use super::world::{Kind, converges};
 use super::{check_both_ways, many_names, merged, set, values};
 use crate::{CRDT, ORSet};
@@ -23,21 +24,25 @@ impl Hash for Colliding {
 #[test]
 fn growing_counters_show_the_changes_that_they_have_seen() {
     converges("convergence::growing", Kind::GCounter, false);
+    driver::check(Kind::GCounter, Rule::Updates, 0..20);
 }
 
 #[test]
 fn counters_both_ways_show_the_changes_that_they_have_seen() {
     converges("convergence::both_ways", Kind::PNCounter, false);
+    driver::check(Kind::PNCounter, Rule::Updates, 0..20);
 }
 
 #[test]
 fn registers_show_the_last_of_the_writes_that_they_have_seen() {
     converges("convergence::register", Kind::LWWRegister, false);
+    driver::check(Kind::LWWRegister, Rule::Updates, 0..20);
 }
 
 #[test]
 fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
     converges("convergence::set", Kind::ORSet, false);
+    driver::check(Kind::ORSet, Rule::Updates, 0..39);
 
     // A merge carries any number of insertions and removals.
     let all = set("a", &Vec::from_iter(0..MANY as u32));
@@ -103,6 +108,7 @@ fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
 #[test]
 fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
     converges("convergence::map", Kind::LWWMap, false);
+    driver::check(Kind::LWWMap, Rule::Updates, 0..20);
 }
 
 #[test]

@@ -1,7 +1,10 @@
-//! The hidden tests check each type with scripted merges, and with two kinds of random runs.
-//! `replicas` makes the same changes and merges on the submission and on the reference. `world`
-//! delays, repeats and drops states, and checks each replica against the value that `model`
-//! computes from the changes it has seen.
+//! The hidden tests check each type with scripted merges, and with three kinds of random runs:
+//!
+//! - `replicas` makes the same changes and merges on the submission and on the reference.
+//! - `driver` plays the syllabus version's histories, with the settings in `version`. They draw the
+//!   names of the replicas, and some are very long or have many replicas or keys.
+//! - `world` adds clocks that jump, clones and restarts. It checks each replica against the value
+//!   that `model` computes from the changes it has seen.
 //!
 //! Each of the other modules tests one criterion, except for `racing`, which adds tests with
 //! threads to those of `clocks` and `tags`. This file builds small states and formats their
@@ -25,8 +28,16 @@ mod set_merges;
 mod sharing;
 mod tags;
 mod timestamps;
+mod version;
 mod world;
 // end generated
+
+#[allow(
+    clippy::duplicate_mod,
+    reason = "the syllabus version uses this driver too"
+)]
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 
 use std::fmt::Display;
 use std::sync::Arc;

@@ -9,21 +9,13 @@ use std::sync::Arc;
 use testbed::property;
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 
+pub(super) use super::driver::Kind;
 use super::model::{
     Change, DOMAIN, NAMES, expected_counts, expected_map, expected_set, latest, unordered_writes,
     visible,
 };
 use super::{content, id, map_replica, merged, pairs, values};
 use crate::{CRDT, GCounter, LWWMap, LWWRegister, ManualClock, ORSet, PNCounter};
-
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum Kind {
-    GCounter,
-    PNCounter,
-    LWWRegister,
-    ORSet,
-    LWWMap,
-}
 
 impl Kind {
     /// Explains how the changes that a replica has seen determine its value.
@@ -119,7 +111,7 @@ fn schedules(clones: bool) -> BoxedStrategy<Schedule> {
 }
 
 #[derive(Clone)]
-pub(super) enum Replica {
+enum Replica {
     Grow(GCounter),
     BothWays(PNCounter),
     Register(LWWRegister<u32>),
@@ -152,7 +144,7 @@ impl Replica {
         }
     }
 
-    pub(super) fn merge(&mut self, other: &Replica) {
+    fn merge(&mut self, other: &Replica) {
         match (self, other) {
             (Replica::Grow(ours), Replica::Grow(theirs)) => ours.merge(theirs),
             (Replica::BothWays(ours), Replica::BothWays(theirs)) => ours.merge(theirs),
@@ -164,14 +156,14 @@ impl Replica {
     }
 
     /// Returns a clone of this replica that has merged `other`.
-    pub(super) fn merged(&self, other: &Replica) -> Replica {
+    fn merged(&self, other: &Replica) -> Replica {
         let mut merged = self.clone();
         merged.merge(other);
         merged
     }
 
     /// Formats the replica's observable value.
-    pub(super) fn shows(&self) -> String {
+    fn shows(&self) -> String {
         match self {
             Replica::Grow(counter) => format!("value {}", counter.value()),
             Replica::BothWays(counter) => format!("value {}", counter.value()),
@@ -222,12 +214,8 @@ impl World {
         }
     }
 
-    pub(super) fn replica(&self, at: usize) -> &Replica {
-        &self.nodes[at].replica
-    }
-
     /// Describes the steps so far, for a failure message.
-    pub(super) fn told(&self) -> &str {
+    fn told(&self) -> &str {
         self.told.trim_end()
     }
 
@@ -239,7 +227,7 @@ impl World {
     }
 
     /// Takes the steps, and after each one checks the affected replica against the model.
-    pub(super) fn run(&mut self, steps: &[Step]) -> Result<(), String> {
+    fn run(&mut self, steps: &[Step]) -> Result<(), String> {
         for step in steps {
             let looked_at = self.take(*step);
             self.look(looked_at)?;
@@ -249,7 +237,7 @@ impl World {
 
     /// Makes each replica merge the states of all replicas in a different order, and checks that it
     /// ends up with the result of all changes.
-    pub(super) fn finish(&mut self) -> Result<(), String> {
+    fn finish(&mut self) -> Result<(), String> {
         self.told
             .push_str("every replica merges the states of all; ");
         let count = self.nodes.len();

@@ -2,11 +2,11 @@
 
 use crate::{CRDT, ReplicaId};
 
-mod adapters;
 pub(super) mod driver;
 pub(super) mod histories;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+mod version;
 
 pub(super) fn id(name: &str) -> ReplicaId {
     name.to_owned()
