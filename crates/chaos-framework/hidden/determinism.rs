@@ -2,11 +2,12 @@
 
 use testbed::MANY;
 
+use super::driver::links::Rule;
 use super::hits::{chance, hits, hits_of, point};
 use super::lab::Lab;
 use super::{
-    check, check_eq, drop_rule, fault, give_turns, id, if_implemented, lasting, latency_rule, ms,
-    quiet_network, random_sources, scenario, untraced,
+    PausedTime, check, check_eq, driver, drop_rule, fault, give_turns, id, if_implemented, lasting,
+    latency_rule, ms, quiet_network, random_sources, scenario, untraced,
 };
 use crate::{
     ChaosConfig, ClockSimulator, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget,
@@ -49,10 +50,13 @@ async fn loss_pattern(network: &NetworkSimulator, to: &str, count: u32) -> Strin
     letters(&arrivals(network, to, count).await)
 }
 
-#[tokio::test(start_paused = true)]
-async fn one_seed_gives_one_network() {
-    losses_follow_the_seed().await;
-    random_rules_repeat_their_choices().await;
+#[test]
+fn one_seed_gives_one_network() {
+    PausedTime::new().run(async {
+        losses_follow_the_seed().await;
+        random_rules_repeat_their_choices().await;
+    });
+    driver::links::check(Rule::Seeds, 0..39);
 }
 
 async fn losses_follow_the_seed() {

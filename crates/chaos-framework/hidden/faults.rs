@@ -10,8 +10,8 @@ use super::lab::{Lab, Nesting, check_notes};
 use super::partitions::partition;
 use super::symptoms::NODES;
 use super::{
-    check, check_eq, drop_rule, fault, give_turns, id, if_implemented, interruptions, lasting,
-    latency_rule, ms, on, quiet_network, real_time, scenario, unobserved,
+    PausedTime, check, check_eq, driver, drop_rule, fault, give_turns, id, if_implemented,
+    interruptions, lasting, latency_rule, ms, on, quiet_network, real_time, scenario, unobserved,
 };
 use crate::{
     FaultSpec, FaultTarget, FaultType, LatencyConfig, PartitionType, ProcessState, ScenarioBuilder,
@@ -21,17 +21,20 @@ fn nodes(names: &[&str]) -> FaultTarget {
     FaultTarget::Nodes(names.iter().copied().map(id).collect())
 }
 
-#[tokio::test(start_paused = true)]
-async fn every_kind_of_fault_has_its_effect_on_each_target() {
-    let mut random = Random::of("faults::effects");
-    for (kind, nesting) in KINDS.iter().zip(Nesting::ALL.into_iter().cycle()) {
-        only_targets_are_affected(kind, nesting).await;
-        a_fault_lasts_until_its_own_end(kind).await;
-        other_faults_and_calls_do_not_end_it(kind).await;
-        random_faults_overlap(kind, &mut random).await;
-    }
-    targets_are_found_among_many_nodes().await;
-    interruptions::a_throttle_acts_on_work_in_progress().await;
+#[test]
+fn every_kind_of_fault_has_its_effect_on_each_target() {
+    PausedTime::new().run(async {
+        let mut random = Random::of("faults::effects");
+        for (kind, nesting) in KINDS.iter().zip(Nesting::ALL.into_iter().cycle()) {
+            only_targets_are_affected(kind, nesting).await;
+            a_fault_lasts_until_its_own_end(kind).await;
+            other_faults_and_calls_do_not_end_it(kind).await;
+            random_faults_overlap(kind, &mut random).await;
+        }
+        targets_are_found_among_many_nodes().await;
+        interruptions::a_throttle_acts_on_work_in_progress().await;
+    });
+    driver::faults::check(0..19);
 }
 
 async fn only_targets_are_affected(kind: &FaultType, nesting: Nesting) {

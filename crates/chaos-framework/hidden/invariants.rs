@@ -12,7 +12,10 @@ use tokio::sync::RwLock;
 use super::brief_violations::{AROUND_STEPS, DURING_STEPS, check_reported};
 use super::lab::{BROKEN, HOLDS, Lab, NotNegative};
 use super::played::{self, Topic};
-use super::{check, check_eq, if_implemented, ms, quiet_network, real_time, scenario, since_start};
+use super::{
+    PausedTime, check, check_eq, driver, if_implemented, ms, quiet_network, real_time, scenario,
+    since_start,
+};
 use crate::{ChaosReport, ChaosStep, Invariant, InvariantViolation, SimulationMode};
 
 /// The number that a `NotNegative` invariant watches.
@@ -186,11 +189,14 @@ async fn a_violation_late_in_an_instant_is_seen() {
     );
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_violation_between_two_steps_is_seen() {
-    for mode in [SimulationMode::Simulated, SimulationMode::RealTime] {
-        check_reported(mode, &AROUND_STEPS).await;
-    }
+#[test]
+fn a_violation_between_two_steps_is_seen() {
+    PausedTime::new().run(async {
+        for mode in [SimulationMode::Simulated, SimulationMode::RealTime] {
+            check_reported(mode, &AROUND_STEPS).await;
+        }
+    });
+    driver::invariants::check(0..19);
 }
 
 #[tokio::test(start_paused = true)]

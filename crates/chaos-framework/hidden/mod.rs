@@ -12,6 +12,8 @@
 //!   check essential rules without the reference. They ask whether an effect is there, and not how
 //!   large it is, so that a lesser mistake does not fail the exercise. They share `model` with the
 //!   public tests.
+//! - `driver` plays the syllabus version's random histories for the essential rules that both
+//!   versions have. `version` holds its settings, and `probe` shows it the effects of faults.
 //! - `script` parses a short notation for histories, and `orders` checks histories by brute force.
 //! - `failpoint_calls`, `fault_steps`, `link_calls`, `machines`, `played` and `recorded` generate
 //!   the inputs of comparisons. The files that end in `_side.rs` apply them to one implementation.
@@ -43,6 +45,7 @@ mod machines;
 mod orders;
 mod partitions;
 mod played;
+mod probe;
 mod processes;
 mod random_sources;
 mod recorded;
@@ -50,8 +53,17 @@ mod resources;
 mod scenarios;
 mod script;
 mod symptoms;
+mod version;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    dead_code,
+    unused_imports,
+    reason = "the syllabus version uses this driver too, and more of it"
+)]
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 #[allow(
     clippy::duplicate_mod,
     reason = "each suite must also compile without the other"

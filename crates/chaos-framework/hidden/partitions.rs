@@ -3,8 +3,11 @@
 use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 use tokio::time::Instant;
 
+use super::driver::links::Rule;
 use super::lab::Lab;
-use super::{check, check_eq, fault, id, ms, network, on, quiet_network, scenario};
+use super::{
+    PausedTime, check, check_eq, driver, fault, id, ms, network, on, quiet_network, scenario,
+};
 use crate::{FaultType, NetworkPartition, NetworkSimulator, PartitionType};
 
 pub(super) fn partition(a: &[&str], b: &[&str], partition_type: PartitionType) -> NetworkPartition {
@@ -21,10 +24,13 @@ async fn reaches(network: &NetworkSimulator, from: &str, to: &str) -> bool {
     network.send(&id(from), &id(to), 1).await.is_ok()
 }
 
-#[tokio::test(start_paused = true)]
-async fn each_kind_cuts_its_directions_and_no_others() {
-    one_partition_cuts_its_directions().await;
-    overlapping_partitions_each_cut_their_directions().await;
+#[test]
+fn each_kind_cuts_its_directions_and_no_others() {
+    PausedTime::new().run(async {
+        one_partition_cuts_its_directions().await;
+        overlapping_partitions_each_cut_their_directions().await;
+    });
+    driver::links::check(Rule::Partitions, 0..19);
 }
 
 async fn one_partition_cuts_its_directions() {

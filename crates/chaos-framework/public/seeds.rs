@@ -10,11 +10,14 @@ use crate::{
 /// Section 1.4.
 #[test_kit::test(start_paused = true)]
 async fn another_seed_loses_other_messages() {
-    assert_ne!(
-        in_time(lost_messages(1)).await,
-        in_time(lost_messages(2)).await,
-        "the seeds 1 and 2 should not lose the same messages out of 100"
-    );
+    for seed in 1..=3 {
+        let next = seed + 1;
+        assert_ne!(
+            in_time(lost_messages(seed)).await,
+            in_time(lost_messages(next)).await,
+            "the seeds {seed} and {next} should not lose the same messages out of 100"
+        );
+    }
 }
 
 /// Section 1.4.

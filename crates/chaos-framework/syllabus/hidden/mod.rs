@@ -9,6 +9,6 @@
 mod public;
 
 mod failpoints;
-mod more_histories;
+mod histories;
 mod runs;
 mod simulators;

@@ -1,20 +1,17 @@
-//! Checks that a scenario's faults really act. An invariant serves as a probe, which looks at the
-//! network and the clock in the middle of a run.
+//! Checks that a scenario's faults really act.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::timeout;
-
-use super::{Holds, drop_everything, id, network, paused_runtime, setup, setup_on};
-use crate::FaultType::{ClockSkew, NetworkDrop, NetworkLatency, NetworkPartition};
+pub(crate) use super::driver::faults::MINUTE;
+use super::driver::faults::check_findings;
+use super::probe::observe_and_report;
+use super::{id, setup};
+use crate::FaultType::{ClockSkew, NetworkLatency, NetworkPartition};
 use crate::SimulationMode::{RealTime, Simulated};
-use crate::{ChaosReport, ChaosScenario, ChaosStep};
-use crate::{ClockSimulator, FaultSpec, FaultTarget, FaultType, NetworkSimulator};
+use crate::{ChaosReport, FaultSpec, FaultTarget, FaultType};
 use crate::{LatencyConfig::Fixed, PartitionType::Bidirectional, ScenarioBuilder, SimulationMode};
 
-pub const MINUTE: Duration = Duration::from_secs(60);
-pub const PAIRS: [[&str; 2]; 3] = [["a", "b"], ["c", "d"], ["x", "y"]];
+const NODES: [&str; 6] = ["a", "b", "c", "d", "x", "y"];
 pub const KINDS: [FaultType; 3] = [
     NetworkPartition(Bidirectional),
     NetworkLatency(Fixed(MINUTE)),
@@ -32,115 +29,8 @@ pub fn fault(kind: &FaultType, nodes: [&str; 2], duration: Option<Duration>) -> 
     }
 }
 
-/// Returns whether a message arrives, or `None` if `send` waits for the runner's clock. It may also
-/// wait in real time, so this has a thread and a paused clock of its own.
-pub fn arrives(network: &NetworkSimulator, from: &str, to: &str) -> Option<bool> {
-    let send = async || timeout(10 * MINUTE, network.send(&id(from), &id(to), 7)).await;
-    let result =
-        std::thread::scope(|scope| scope.spawn(|| paused_runtime().block_on(send())).join());
-    Some(result.ok()?.ok()?.is_ok())
-}
-
-/// Returns whether an invariant can tell a lost message from one that arrives.
-pub async fn can_see_losses(mode: SimulationMode) -> bool {
-    let (runner, network, _) = setup(mode, 1.0);
-    network.add_drop_rule(drop_everything("a", "b")).await;
-    let probe = Holds("probe", move || {
-        [arrives(&network, "a", "b"), arrives(&network, "x", "y")] == [Some(false), Some(true)]
-    });
-    runner.register_invariant("probe", probe).await;
-    let scenario = ScenarioBuilder::new("losses").check_invariant("probe");
-    let result = runner.run(scenario.build()).await;
-    result.is_ok_and(|report| report.success)
-}
-
-/// Looks at the network and the clock.
-struct Probe {
-    network: Arc<NetworkSimulator>,
-    clock: Arc<ClockSimulator>,
-    sends_messages: bool,
-}
-
-impl Probe {
-    /// Whether the link between two nodes is cut, slow or lossy, in either direction.
-    async fn is_disturbed(&self, one: &str, other: &str) -> bool {
-        let mut found = false;
-        for (from, to) in [(id(one), id(other)), (id(other), id(one))] {
-            found |= !self.network.can_communicate(&from, &to).await;
-            found |= self.network.get_latency(&from, &to).await > MINUTE / 2;
-            found |= self.sends_messages && arrives(&self.network, &from, &to) == Some(false);
-        }
-        found
-    }
-
-    /// Names the nodes of the `PAIRS` that a fault affects. A node is affected if its clock is
-    /// ahead, or its link to the bystander z is disturbed. A fault may instead disturb only the
-    /// link between its two targets.
-    async fn affected(&self) -> String {
-        let mut names = String::new();
-        for pair in PAIRS {
-            let mut found = Vec::new();
-            for node in pair {
-                let skewed = self.clock.now_for_node(&id(node)).await;
-                let is_ahead = skewed > self.clock.now().await + MINUTE / 2;
-                if self.is_disturbed(node, "z").await || is_ahead {
-                    found.push(node);
-                }
-            }
-            if self.is_disturbed(pair[0], pair[1]).await && found.is_empty() {
-                found.extend(pair);
-            }
-            names.extend(found);
-        }
-        names
-    }
-}
-
 /// Runs the scenario, whose checks of the invariant `probe` must find the `expected` nodes
-/// affected, in that order. A runner may check more often, so other findings may come between them.
-pub async fn watch(
-    network: NetworkSimulator,
-    mode: SimulationMode,
-    scenario: ChaosScenario,
-    expected: &[&str],
-) -> Result<ChaosReport, String> {
-    let (runner, network, clock) = setup_on(network, mode, 1.0);
-    let is_loss = |step: &ChaosStep| match step {
-        ChaosStep::InjectFault(spec) => matches!(spec.fault_type, NetworkDrop(_)),
-        _ => false,
-    };
-    let probe = Probe {
-        network,
-        clock,
-        sends_messages: scenario.steps.iter().any(is_loss),
-    };
-    // A runner may learn the other nodes from the calls of its network.
-    probe.affected().await;
-    let (sender, receiver) = std::sync::mpsc::channel();
-    let runtime = tokio::runtime::Handle::current();
-    // The probe has its own thread, so that it works wherever the runner calls it.
-    let invariant = Holds("probe", move || {
-        let look = || sender.send(runtime.block_on(probe.affected()));
-        std::thread::scope(|scope| scope.spawn(look).join().is_ok())
-    });
-    runner.register_invariant("probe", invariant).await;
-
-    let result = runner.run(scenario).await;
-    let report =
-        result.map_err(|error| format!("`run` gave {error:?}, expected a report (1.6)"))?;
-    let mut seen: Vec<String> = receiver.try_iter().collect();
-    seen.dedup();
-    let mut rest = seen.iter();
-    if expected.iter().all(|nodes| rest.any(|it| it == nodes)) {
-        return Ok(report);
-    }
-    Err(format!(
-        "The checks must find the nodes {expected:?} affected, in that order, but found {seen:?}, \
-         where an empty string stands for no node (1.6)"
-    ))
-}
-
-/// Works like [`watch`], but panics if the effects are wrong.
+/// affected, in that order. Each group of nodes is written in a row, such as `ab`.
 pub async fn expect_effects(
     mode: SimulationMode,
     scenario: ScenarioBuilder,
@@ -148,7 +38,13 @@ pub async fn expect_effects(
 ) -> ChaosReport {
     let scenario = scenario.build();
     let case = format!("in {mode:?} mode, {}", scenario.name);
-    let result = watch(network(), mode, scenario, expected).await;
+    let is_in = |row: &str| NODES.into_iter().filter(|it| row.contains(it)).collect();
+    let expected: Vec<Vec<&str>> = expected.iter().copied().map(is_in).collect();
+
+    let (runner, network, clock) = setup(mode, 1.0);
+    let observed = observe_and_report(&runner, network, clock, &NODES, scenario).await;
+    let result =
+        observed.and_then(|(report, found)| check_findings(&expected, found).map(|()| report));
     result.unwrap_or_else(|problem| panic!("{case}. {problem}"))
 }
 

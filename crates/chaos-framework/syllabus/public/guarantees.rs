@@ -3,7 +3,8 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use super::faults::{MINUTE, arrives, fault};
+use super::faults::{MINUTE, fault};
+use super::probe::arrives;
 use super::{Holds, drop_everything, failpoint, failures, id, losses, network, setup};
 use crate::FaultType::{ClockSkew, NetworkDrop};
 use crate::LatencyConfig::Fixed;

@@ -8,10 +8,12 @@ pub(super) mod driver;
 pub(super) mod faults;
 pub(super) mod guarantees;
 pub(super) mod histories;
+mod probe;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+mod version;
 
-pub(super) use scenarios::{Holds, failpoint, failures, network, partition, setup, setup_on};
+pub(super) use scenarios::{Holds, failpoint, failures, network, partition, setup};
 
 pub(super) fn id(name: &str) -> NodeId {
     name.to_owned()

@@ -1,12 +1,12 @@
-//! Changes and hits failpoints at random.
+//! Changes and hits failpoints at random. Their rule is essential only in the syllabus version.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
-use test_kit::{Run, for_histories};
+use test_kit::Run;
 
-use super::super::failpoint;
-use super::{play, require};
-use crate::{FailpointAction, FailpointRegistry};
+use super::runtime::{for_histories, require};
+use crate::{Failpoint, FailpointAction, FailpointRegistry};
 
 const NAMES: [&str; 4] = ["db::write", "db::write::sync", "DB::write", "réseau"];
 
@@ -22,13 +22,13 @@ enum Call {
 
 /// Section 1.1: a failpoint with the action `Return` makes its hits fail.
 #[track_caller]
-pub(crate) fn check(runs: u64) {
+pub(crate) fn check(seeds: Range<u64>) {
     let simplest = [
         ("p", Call::Register { fails: true }),
         ("p", Call::MaybeFail),
     ];
     require(async |run| history(&simplest, run).await);
-    for_histories(runs, draw, |_, steps, run| play(history(steps, run)));
+    for_histories(seeds, draw, async |_, steps, run| history(steps, run).await);
 }
 
 fn draw(run: &Run) -> (&'static [&'static str], Vec<(&'static str, Call)>) {
@@ -54,10 +54,19 @@ fn action(fails: bool) -> FailpointAction {
     }
 }
 
+fn failpoint(name: &str, fails: bool) -> Failpoint {
+    Failpoint {
+        name: name.to_owned(),
+        action: action(fails),
+        condition: None,
+        count: None,
+    }
+}
+
 /// Returns whether `set` works in the simplest case. If it does not, that only costs points.
 async fn can_set() -> bool {
     let registry = FailpointRegistry::new();
-    registry.register(failpoint("p", action(false))).await;
+    registry.register(failpoint("p", false)).await;
     registry.set("p", action(true)).await;
     registry.maybe_fail("p").await.is_err()
 }
@@ -71,7 +80,7 @@ async fn history(steps: &[(&str, Call)], run: &Run) -> Result<(), String> {
             // It is open what a second registration of a name does.
             Call::Register { fails } if !returns.contains_key(name) => {
                 run.step(format!("register({name:?}) with {:?}", action(fails)));
-                registry.register(failpoint(name, action(fails))).await;
+                registry.register(failpoint(name, fails)).await;
                 returns.insert(name, fails);
             }
             Call::Set { fails } if returns.contains_key(name) && can_set().await => {
