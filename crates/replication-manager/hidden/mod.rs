@@ -2,13 +2,15 @@
 //!
 //! These files hold the tests of the criteria: `create`, `replicate_async`, `replicate_sync`,
 //! `lag`, `heartbeat`, `failure_detection`, `election` with `candidacy`, `auto_failover`, `quorum`,
-//! and `split_brain` with `faults`. The other files support two kinds of test:
+//! and `split_brain` with `faults`. The other files support three kinds of test:
 //!
 //! - **Scenarios** run a `cluster` of the submission's nodes on a faulty network, the `board`. If a
 //!   random run fails, its `journal` becomes a `diagram`. `waiting_writes`, `majorities`, `voter`,
 //!   `takeovers` and `durability` combine the essential rules with each call and message.
 //!   `fake_voters`, `plain_client` and `frames` stand in for the peers of a single node, and the
 //!   public tests' `relay` delays answers over TCP.
+//! - **Histories** come from the syllabus version's `driver`, which draws the size, the ids and the
+//!   timeouts of a cluster. Here it has the settings in `version`, and the network in `inboxes`.
 //! - **Comparisons** give one submitted node and one reference node the same inputs, among passive
 //!   peers (`nodes`). `leading` compares a `started_node` on random `rounds` of faults and writes.
 //!   `messages` compares nodes that are not started: it draws `calls`, lets a `script` turn them
@@ -30,6 +32,7 @@ mod fake_voters;
 mod faults;
 mod frames;
 mod heartbeat;
+mod inboxes;
 mod journal;
 mod lag;
 mod leading;
@@ -46,10 +49,18 @@ mod script;
 mod split_brain;
 mod started_node;
 mod takeovers;
+mod version;
 mod voter;
 mod waiting_writes;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    dead_code,
+    reason = "the syllabus version uses this driver too, and more of it"
+)]
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 #[allow(
     clippy::duplicate_mod,
     reason = "each suite must also compile without the other"

@@ -3,8 +3,11 @@
 use std::sync::Arc;
 
 use testbed::no_progress_if;
+use tokio::runtime::Builder;
 use tokio::time::Duration;
 
+use super::Run as _;
+use super::driver::{self, Rule};
 use super::fake_voters::FakeVoters;
 use super::leading::{self, Scope};
 use super::nodes::ASYNCHRONOUS;
@@ -36,10 +39,17 @@ async fn a_quorum_is_more_than_half_of_the_voters() {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_majority_is_enough_though_the_others_never_answer() {
-    three_of_five_elect_a_primary().await;
-    a_frozen_node_blocks_no_election_over_tcp().await;
+#[test]
+fn a_majority_is_enough_though_the_others_never_answer() {
+    testbed::paused_runtime!().run(three_of_five_elect_a_primary());
+    driver::check(Rule::SuccessorIsFound, 0..18);
+    let runtime = Builder::new_current_thread()
+        .enable_all()
+        .start_paused(true)
+        .build();
+    runtime
+        .expect("a runtime")
+        .run(a_frozen_node_blocks_no_election_over_tcp());
 }
 
 async fn three_of_five_elect_a_primary() {

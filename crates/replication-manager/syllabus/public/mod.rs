@@ -1,22 +1,26 @@
 //! The tests run the living nodes on loopback ports, and also describe them in `replicas`, as the
 //! syllabus's tests do. `guarantees` checks each essential rule on the random histories of `driver`.
 
-use std::time::{Duration, Instant};
-use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
+use std::cell::RefCell;
+use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::net::TcpSocket;
 use tokio::time::sleep;
 
-use crate::NodeRole::{Primary, Replica};
-use crate::{Lsn, NodeConfig, NodeHealth, NodeId, ReplicaState, WalRecord};
+pub use self::driver::table::{living, set_states, shows, silent};
+use self::network::{Sockets, reserve_ports};
+use crate::NodeRole::Replica;
+use crate::{Lsn, NodeHealth, NodeId, WalRecord};
 use crate::{ReplicationConfig, ReplicationManager, ReplicationMode};
 
 pub(super) mod driver;
 pub(super) mod guarantees;
+mod network;
 pub(super) mod scenarios;
+mod version;
 
 pub type Node = Arc<ReplicationManager>;
-type Sockets = BTreeMap<u64, TcpSocket>;
 
 pub const HEARTBEAT: Duration = Duration::from_millis(100);
 
@@ -47,24 +51,6 @@ pub fn configure(size: u64, mode: ReplicationMode) -> (ReplicationConfig, Socket
         sync_timeout: 50 * HEARTBEAT,
     };
     (config, sockets)
-}
-
-/// Finds a free address for each node, which is given as its id and its priority.
-fn reserve_ports(nodes: impl Iterator<Item = (u64, u32)>) -> (Vec<NodeConfig>, Sockets) {
-    let mut configs = Vec::new();
-    let mut sockets = Sockets::new();
-    for (id, priority) in nodes {
-        let socket = TcpSocket::new_v4().expect("a socket");
-        socket.set_reuseaddr(true).expect("a socket option");
-        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
-        configs.push(NodeConfig {
-            id: NodeId(id),
-            address: socket.local_addr().expect("an address").to_string(),
-            priority,
-        });
-        sockets.insert(id, socket);
-    }
-    (configs, sockets)
 }
 
 pub async fn create_in(
@@ -150,35 +136,4 @@ pub fn record(lsn: u64) -> WalRecord {
         data: vec![1, 2, 3],
         timestamp: 1000,
     }
-}
-
-pub fn living(id: u64, lsn: u64) -> ReplicaState {
-    ReplicaState {
-        node_id: NodeId(id),
-        role: if id == 1 { Primary } else { Replica },
-        health: NodeHealth::Healthy,
-        applied_lsn: Lsn(lsn),
-        received_lsn: Lsn(lsn),
-        lag_bytes: 0,
-        lag_time: Duration::ZERO,
-        last_heartbeat: Instant::now(),
-    }
-}
-
-pub fn silent(id: u64, lsn: u64, health: NodeHealth) -> ReplicaState {
-    let mut state = living(id, lsn);
-    state.health = health;
-    state.last_heartbeat -= Duration::from_secs(30);
-    state
-}
-
-pub async fn set_states(node: &Node, states: impl IntoIterator<Item = ReplicaState>) {
-    let entries = states.into_iter().map(|state| (state.node_id, state));
-    node.replicas.write().await.extend(entries);
-}
-
-/// Whether the table of `node` has an entry for `id` that meets the `condition`.
-pub async fn shows(node: &Node, id: u64, condition: impl Fn(&ReplicaState) -> bool) -> bool {
-    let table = node.replicas.read().await;
-    table.get(&NodeId(id)).is_some_and(condition)
 }

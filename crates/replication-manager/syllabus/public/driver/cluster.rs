@@ -1,11 +1,11 @@
-//! Runs each node in its own tokio runtime, as if it were a process, with real sockets between them.
+//! Runs each node in its own tokio runtime, as if it were a process.
 //!
 //! The runtimes take turns, one tick at a time, and their clocks are paused in between. A busy
 //! machine therefore makes no timer fire. A node freezes when it gets no more turns, and crashes
 //! when its runtime is dropped.
 
 use std::cell::Cell;
-use std::fmt::Display;
+use std::fmt::{self, Display};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::Poll;
@@ -14,15 +14,14 @@ use std::time::Duration;
 use test_kit::Run;
 use tokio::runtime::{Builder, Runtime};
 
-use super::super::{Node, Sockets, reserve_ports};
-use super::{Outcome, Settings, Stop};
+use super::super::version::{LAST_CHANCE, Network, USES_TCP};
+use super::rules::{Outcome, Stop};
+use super::steps::Settings;
 use crate::{NodeId, NodeRole, ReplicationConfig, ReplicationManager};
 
 const TICKS_PER_HEARTBEAT: u32 = 10;
 /// The length of a tick while the driver waits in real time.
 const REAL_TICK: Duration = Duration::from_millis(2);
-/// How long a manager gets in real time, in case it measures its timeouts with `std::time`.
-const REAL_PATIENCE: Duration = Duration::from_secs(5);
 /// How much real time a `sync_timeout` takes in slow motion.
 const SLOW_SYNC_TIMEOUT: Duration = Duration::from_millis(500);
 /// The effort that a history may take on average, in ticks.
@@ -31,8 +30,11 @@ const TICKS_PER_HISTORY: u64 = 2000;
 const REAL_TICK_COST: u64 = 10;
 /// A test gives up after this effort, which is about 15 seconds.
 const MAX_TICKS: u64 = 75_000;
+/// The messages of an exchange that has more rounds than this wait for the next tick.
+const MAX_ROUNDS: usize = 20;
 
-pub type Call<T> = Pin<Box<dyn Future<Output = T>>>;
+pub type Node = Arc<ReplicationManager>;
+pub type Call<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
 
 /// Keeps a test within its time limit. A manager that needs real time plays fewer histories.
 #[derive(Default)]
@@ -40,9 +42,9 @@ pub struct Effort {
     is_clock_paused: bool,
     ticks: Cell<u64>,
     max_ticks: Cell<u64>,
-    /// Whether real time is only granted to a manager that has needed it before.
+    /// Whether a last chance is only granted to a manager that has needed one before.
     is_hurried: Cell<bool>,
-    has_needed_real_time: Cell<bool>,
+    has_needed_last_chance: Cell<bool>,
     /// Whether any history got as far as an acknowledged record.
     pub has_replicated: Cell<bool>,
 }
@@ -83,7 +85,7 @@ pub struct Member {
     pub priority: u32,
     pub state: State,
     pub has_led: bool,
-    /// The LSN that it has acknowledged, according to the primary's table.
+    /// The LSN that it has acknowledged.
     pub acknowledged: u64,
     /// The last record that was written before its latest turn. It cannot acknowledge any more.
     pub within_reach: u64,
@@ -109,20 +111,21 @@ pub struct Cluster<'a> {
     pub is_in_slow_motion: bool,
     pub now: Duration,
     pub run: &'a Run,
+    pub network: Network,
     effort: &'a Effort,
     is_in_real_time: bool,
     config: ReplicationConfig,
-    sockets: Sockets,
 }
 
 impl<'a> Cluster<'a> {
-    pub fn start(settings: &'a Settings, run: &'a Run, effort: &'a Effort) -> Outcome<Self> {
-        let (nodes, sockets) = reserve_ports(settings.nodes.iter().copied());
+    pub fn start(settings: &'a Settings, run: &'a Run, effort: &'a Effort) -> Self {
+        let (nodes, network) = Network::new(&settings.nodes);
+        let first_primary = nodes[0].id;
         let members = nodes.iter().map(|node| Member {
             id: node.id,
             priority: node.priority,
             state: State::Unstarted,
-            has_led: node.id == NodeId(1),
+            has_led: node.id == first_primary,
             acknowledged: 0,
             within_reach: 0,
             elections: 0,
@@ -142,7 +145,7 @@ impl<'a> Cluster<'a> {
             effort,
             is_in_real_time: !effort.is_clock_paused,
             config: ReplicationConfig {
-                node_id: NodeId(1),
+                node_id: first_primary,
                 nodes,
                 mode: settings.mode,
                 heartbeat_interval: settings.heartbeat_interval,
@@ -150,40 +153,33 @@ impl<'a> Cluster<'a> {
                 max_lag_bytes: settings.max_lag_bytes,
                 sync_timeout: settings.sync_timeout,
             },
-            sockets,
+            network,
         };
         for node in (0..settings.nodes.len() - settings.late_nodes).rev() {
             cluster.launch(node);
         }
-        // Some managers hold an election before their first primary counts.
-        cluster.idle(2)?;
-        cluster.watches_roles = true;
-        Ok(cluster)
+        cluster
     }
 
     /// Creates a new manager for `node`, and calls `start`.
     pub fn launch(&mut self, node: usize) {
         self.members[node].end_process();
         let is_paused = self.effort.is_clock_paused;
-        let runtime = Builder::new_current_thread()
-            .enable_all()
-            .start_paused(is_paused)
-            .build();
+        let mut builder = Builder::new_current_thread();
+        if USES_TCP {
+            builder.enable_io();
+        }
+        let runtime = builder.enable_time().start_paused(is_paused).build();
         let runtime = runtime.expect("a runtime");
         let mut config = self.config.clone();
         config.node_id = self.members[node].id;
-        // Only Linux lets a node listen on its port while the test still holds it.
-        if !cfg!(target_os = "linux") {
-            self.sockets.remove(&config.node_id.0);
-        }
 
         let manager = runtime.block_on(async {
             // The paused clock soon runs ahead of the real one, so it does from the beginning.
             if is_paused {
                 tokio::time::advance(Duration::from_secs(3600)).await;
             }
-            let manager = ReplicationManager::new(config).await;
-            let manager = Arc::new(manager.expect("`new` must accept this cluster"));
+            let manager = self.network.create(config).await;
             let started = manager.clone();
             tokio::spawn(async move { started.start().await });
             tokio::task::yield_now().await;
@@ -284,14 +280,14 @@ impl<'a> Cluster<'a> {
         (0..self.members.len()).try_for_each(|node| self.resume(node))
     }
 
-    /// Gives each running node a turn, and reads the roles and the primary's table.
+    /// Gives each running node a turn, and reads the roles and the acknowledgements.
     pub fn tick(&mut self) -> Outcome {
         let (length, cost) = if self.is_in_real_time {
             std::thread::sleep(REAL_TICK);
             (REAL_TICK, REAL_TICK_COST)
         } else {
             let length = self.settings.heartbeat_interval / TICKS_PER_HEARTBEAT;
-            if self.is_in_slow_motion && !self.effort.is_hurried.get() {
+            if USES_TCP && self.is_in_slow_motion && !self.effort.is_hurried.get() {
                 let share = length.div_duration_f64(self.settings.sync_timeout);
                 std::thread::sleep(SLOW_SYNC_TIMEOUT.mul_f64(share));
             }
@@ -309,6 +305,15 @@ impl<'a> Cluster<'a> {
             let leads = self.role(node).map(|role| role == NodeRole::Primary);
             is_disturbed |= leads == Some(node != self.primary);
         }
+        // Where the network shows its messages, they take no time.
+        for _ in 0..MAX_ROUNDS {
+            if !self.network.take_activity() {
+                break;
+            }
+            for node in self.running() {
+                self.members[node].take_turn(None);
+            }
+        }
         if is_disturbed && self.watches_roles || self.effort.ticks.get() > MAX_TICKS {
             return Err(Stop::Open);
         }
@@ -320,20 +325,10 @@ impl<'a> Cluster<'a> {
 
     fn read_acknowledgements(&mut self) {
         let manager = self.manager(self.primary);
-        let Ok(table) = manager.replicas.try_read() else {
-            return;
-        };
-        // A manager may keep only one of the two LSNs up to date.
-        let uses_applied_lsn = table.values().any(|state| state.applied_lsn.0 > 0);
         let primary = self.members[self.primary].id;
         for member in self.members.iter_mut().filter(|it| it.id != primary) {
-            if let Some(state) = table.get(&member.id) {
-                let lsn = if uses_applied_lsn {
-                    state.applied_lsn
-                } else {
-                    state.received_lsn
-                };
-                member.acknowledged = lsn.0.min(member.within_reach);
+            if let Some(lsn) = self.network.acknowledged(&manager, member.id) {
+                member.acknowledged = lsn.min(member.within_reach);
                 if member.acknowledged > 0 {
                     self.effort.has_replicated.set(true);
                 }
@@ -353,7 +348,7 @@ impl<'a> Cluster<'a> {
     pub fn outlast_the_election_timeout(&mut self) -> Outcome {
         let time = self.settings.election_timeout + self.settings.heartbeat_interval * 2;
         self.run.step(format!("{time:?} pass"));
-        let was_in_real_time = std::mem::replace(&mut self.is_in_real_time, true);
+        let was_in_real_time = std::mem::replace(&mut self.is_in_real_time, USES_TCP);
         self.wait(time, &mut |_| Ok(false))?;
         self.is_in_real_time = was_in_real_time;
         Ok(())
@@ -375,8 +370,9 @@ impl<'a> Cluster<'a> {
         Ok(true)
     }
 
-    /// Like [`wait`](Self::wait), but returns false only after the time has also passed on the real
-    /// clock. If that would take too long, the history ends without a verdict.
+    /// Like [`wait`](Self::wait), but returns false only after a last chance. A manager that may
+    /// read the real clock gets that in real time. If it would take too long, the history ends
+    /// without a verdict.
     pub fn wait_patiently(
         &mut self,
         time: Duration,
@@ -386,26 +382,26 @@ impl<'a> Cluster<'a> {
         if !self.is_in_real_time && self.wait(time + self.now, is_done)? {
             return Ok(true);
         }
-        if time > REAL_PATIENCE && self.effort.is_clock_paused {
+        if USES_TCP && time > LAST_CHANCE && self.effort.is_clock_paused {
             return Err(Stop::Open);
         }
         if self.effort.is_hurried.get()
             && self.effort.is_clock_paused
-            && !self.effort.has_needed_real_time.get()
+            && !self.effort.has_needed_last_chance.get()
         {
             return Ok(false);
         }
-        let was_in_real_time = std::mem::replace(&mut self.is_in_real_time, true);
-        let is_done = self.wait(time.max(REAL_PATIENCE), is_done)?;
+        let was_in_real_time = std::mem::replace(&mut self.is_in_real_time, USES_TCP);
+        let is_done = self.wait(time.max(LAST_CHANCE), is_done)?;
         self.is_in_real_time = was_in_real_time;
         if is_done {
-            self.effort.has_needed_real_time.set(true);
+            self.effort.has_needed_last_chance.set(true);
         }
         Ok(is_done)
     }
 
     /// Lets a `call` on `node` go on, and returns its result if it has finished.
-    pub fn poll<T>(&self, node: usize, call: &mut Call<T>) -> Option<T> {
+    pub fn poll<T>(&self, node: usize, call: &mut Call<'_, T>) -> Option<T> {
         let (_, runtime) = self.members[node].process.as_ref()?;
         runtime.block_on(std::future::poll_fn(|context| {
             Poll::Ready(match call.as_mut().poll(context) {
@@ -422,7 +418,7 @@ impl<'a> Cluster<'a> {
         call: impl AsyncFnOnce(Node) -> T + 'static,
     ) -> Outcome<Option<T>> {
         let manager = self.manager(node);
-        let mut call: Call<T> = Box::pin(async move { call(manager).await });
+        let mut call: Call<'_, T> = Box::pin(async move { call(manager).await });
         let mut result = None;
         self.wait_patiently(self.settings.election_timeout * 10, &mut |cluster| {
             result = cluster.poll(node, &mut call);
@@ -438,6 +434,35 @@ impl<'a> Cluster<'a> {
         call: impl AsyncFnOnce(Node) -> T + 'static,
     ) -> Outcome<T> {
         self.try_call(node, call)?.ok_or(Stop::Open)
+    }
+}
+
+/// Shows the state of each node, and the latest messages.
+impl Display for Cluster<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "\n  At {:?}, the last record has LSN {}.",
+            self.now,
+            self.last_lsn()
+        )?;
+        for (node, member) in self.members.iter().enumerate() {
+            let state = match member.state {
+                State::Unstarted => "has not started".to_owned(),
+                State::Frozen => "is frozen".to_owned(),
+                State::Dead => "is dead".to_owned(),
+                State::Running => match self.role(node) {
+                    Some(role) => format!("runs as a {role:?}"),
+                    None => "holds the lock on its role".to_owned(),
+                },
+            };
+            write!(f, "\n  Node {} {state}", member.id.0)?;
+            if node != self.primary {
+                write!(f, ", and has acknowledged LSN {}", member.acknowledged)?;
+            }
+            f.write_str(".")?;
+        }
+        f.write_str(&self.network.describe())
     }
 }
 

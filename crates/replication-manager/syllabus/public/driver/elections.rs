@@ -1,30 +1,25 @@
-//! Replaces the primary, and checks the essential rules of sections 1.6 to 1.8.
+//! Replaces the primary, and checks the essential rules about its successor.
 
-use std::fmt::{self, Display};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Instant;
 
-use super::super::{living, set_states, shows, silent};
+use super::super::version::HAS_OPERATOR;
 use super::cluster::{Call, Cluster, State};
+use super::rules::{Outcome, Rule, Stop, Victory};
+use super::steps::{Death, ElectionCall, WriteCall};
+use super::table::{living, set_states, shows, silent};
 use super::writes::record;
-use super::{Death, ElectionCall, Outcome, Rule, Stop, WriteCall};
 use crate::NodeHealth::{Failed, Healthy};
-use crate::{Lsn, NodeId, NodeRole, ReplicationError};
+use crate::{NodeId, NodeRole, ReplicationError};
 
 type Answer = Result<NodeId, ReplicationError>;
 
-impl Display for ElectionCall {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::StartElection => "start_election",
-            Self::AutoFailover => "auto_failover",
-        })
-    }
-}
-
 impl Cluster<'_> {
-    /// Describes the other nodes in the table of `node`, as section 1.1 says.
-    fn describe_to(&mut self, node: usize) -> Outcome {
+    /// Describes the other nodes in the table of `node`, if that is the driver's job.
+    pub fn describe_to(&mut self, node: usize) -> Outcome {
+        if !HAS_OPERATOR {
+            return Ok(());
+        }
         let mut states = Vec::new();
         for (index, member) in self.members.iter().enumerate() {
             let mut state = match member.state {
@@ -58,10 +53,11 @@ impl Cluster<'_> {
         sizes.sum::<usize>() as u64
     }
 
-    /// Returns `stats().elections`, which no essential rule needs, and which may thus be unwritten.
+    /// Returns a count of the node's elections. No essential rule needs it, so it may be unwritten.
     fn elections(&self, node: usize) -> u64 {
         let manager = self.manager(node);
-        let mut call: Call<u64> = Box::pin(async move { manager.stats().await.elections });
+        let mut call: Call<'_, u64> =
+            Box::pin(self.network.elections(self.members[node].id, &manager));
         let count = catch_unwind(AssertUnwindSafe(|| self.poll(node, &mut call)));
         count.ok().flatten().unwrap_or(self.members[node].elections)
     }
@@ -74,7 +70,7 @@ impl Cluster<'_> {
     }
 
     /// Returns the running nodes that hold every record, by falling priority.
-    fn up_to_date(&self) -> Vec<usize> {
+    pub fn up_to_date(&self) -> Vec<usize> {
         let mut nodes = self.running();
         nodes.retain(|&node| self.members[node].acknowledged == self.last_lsn());
         nodes.sort_by_key(|&node| std::cmp::Reverse(self.members[node].priority));
@@ -87,7 +83,7 @@ impl Cluster<'_> {
 
     pub fn promote(&mut self, node: usize) -> Outcome {
         let is_calm = self.is_majority(self.running().len()) && self.candidates().is_empty();
-        if node == self.primary || !self.is_running(node) || !is_calm {
+        if !HAS_OPERATOR || node == self.primary || !self.is_running(node) || !is_calm {
             return Ok(());
         }
         self.note(node, "promote");
@@ -118,22 +114,22 @@ impl Cluster<'_> {
         Ok(())
     }
 
-    fn end_primary(&mut self, death: Death) -> Outcome {
+    pub fn end_primary(&mut self, death: Death) -> Outcome {
         self.watches_roles = false;
         let primary = self.primary;
         self.members[primary].acknowledged = self.last_lsn();
         match death {
-            Death::Crash => self.crash(primary),
             Death::Freeze => {
                 self.note(primary, "freezes for good");
                 self.members[primary].state = State::Dead;
             }
-            Death::DemoteAndCrash => {
+            Death::DemoteAndCrash if HAS_OPERATOR => {
                 self.note(primary, "demote");
                 let _ = self.call(primary, async |manager| manager.demote().await)?;
                 self.write_on_replica(primary, WriteCall::Replicate)?;
                 self.crash(primary);
             }
+            Death::Crash | Death::DemoteAndCrash => self.crash(primary),
         }
         // The last messages arrive.
         self.idle(1)
@@ -163,7 +159,7 @@ impl Cluster<'_> {
     }
 
     /// Makes the `call` on `node`. Returns `None` if it does not return.
-    fn attempt(&mut self, node: usize, call: ElectionCall) -> Outcome<Option<Answer>> {
+    pub fn attempt(&mut self, node: usize, call: ElectionCall) -> Outcome<Option<Answer>> {
         self.describe_to(node)?;
         self.try_call(node, async move |manager| match call {
             ElectionCall::StartElection => manager.start_election().await,
@@ -188,6 +184,10 @@ impl Cluster<'_> {
             self.catch_up(false)?;
         }
         self.end_primary(death)?;
+        if !HAS_OPERATOR {
+            let successor = self.await_successor(call, candidate, is_calm)?;
+            return self.install(successor);
+        }
         let stale = self.start_stale_nodes()?;
 
         let candidate = candidate.filter(|&node| self.is_running(node));
@@ -220,38 +220,46 @@ impl Cluster<'_> {
             ElectionCall::AutoFailover => Rule::FailoversAreSafe,
         };
         let choice = format!("{call} on {} chose {}", self.name(node), self.name(winner));
-        let broken = |reason: String| Err(Stop::Broken(rule, format!("{choice}, {reason}")));
-        let running = self.running();
-        if !self.is_majority(running.len()) {
-            return broken(format!("although only {} nodes are running", running.len()));
-        }
         if !self.is_running(winner) {
-            return broken("which is not running".to_owned());
-        }
-        // Another candidate may have won meanwhile, and brought the stale nodes up to date.
-        if !stale.contains(&winner) || self.candidates().iter().any(|&it| it != node) {
-            return Ok(());
-        }
-
-        let lsn = self.members[winner].acknowledged;
-        let limit = self.settings.max_lag_bytes;
-        let is_objector = |&&other: &&usize| {
-            let held = self.members[other].acknowledged;
-            match call {
-                ElectionCall::StartElection => held > lsn,
-                // A manager may measure the lag in bytes or in LSNs.
-                ElectionCall::AutoFailover => {
-                    held > lsn + limit && self.bytes_between(lsn, held) > limit
-                }
-            }
-        };
-        let ahead = running.iter().filter(is_objector).count();
-        if !self.is_majority(running.len() - ahead) {
-            return broken(format!(
-                "which is at LSN {lsn}, behind {ahead} of the running nodes"
+            return Err(Stop::Broken(
+                rule,
+                format!("{choice}, which is not running"),
             ));
         }
-        Ok(())
+
+        // Another candidate may have won meanwhile, and brought the stale nodes up to date.
+        let is_stale = stale.contains(&winner) && self.candidates().iter().all(|&it| it == node);
+        let lsn = self.members[winner].acknowledged;
+        let limit = self.settings.max_lag_bytes;
+        let must_object = |held| match call {
+            ElectionCall::StartElection => held > lsn,
+            // A manager may measure the lag in bytes or in LSNs.
+            ElectionCall::AutoFailover => {
+                held > lsn + limit && self.bytes_between(lsn, held) > limit
+            }
+        };
+        let victory = self.victory(choice, lsn, |held| is_stale && must_object(held));
+        victory.judge(rule)
+    }
+
+    /// Describes the victory of a node at `lsn`. A node `must_object` to it by the LSN that it holds.
+    pub fn victory(
+        &self,
+        description: String,
+        lsn: u64,
+        must_object: impl Fn(u64) -> bool,
+    ) -> Victory {
+        let running = self.running();
+        let objectors = running
+            .iter()
+            .filter(|&&it| must_object(self.members[it].acknowledged));
+        Victory {
+            description,
+            lsn,
+            cluster_size: self.members.len(),
+            running: running.len(),
+            objectors: objectors.count(),
+        }
     }
 
     /// Repeats the `call` on the nodes that are up to date, until one of them wins.
@@ -313,7 +321,7 @@ impl Cluster<'_> {
                 self.members.len(),
                 show(&answer)
             );
-            Stop::Broken(Rule::SuccessorIsFound, problem)
+            Stop::Stalled(Rule::SuccessorIsFound, problem)
         })
     }
 
@@ -326,7 +334,7 @@ impl Cluster<'_> {
 
     /// Continues the history under the `winner`, whom `start_election` need not have promoted.
     fn install(&mut self, winner: usize) -> Outcome {
-        if !self.leads(winner) {
+        if HAS_OPERATOR && !self.leads(winner) {
             self.describe_to(winner)?;
             let _ = self.call(winner, async |manager| manager.promote().await)?;
         }
@@ -342,54 +350,6 @@ impl Cluster<'_> {
         }
         self.watches_roles = true;
         self.tick()
-    }
-
-    /// Checks that a replica holds what it has acknowledged. The printed API cannot read its log,
-    /// but it must refuse its vote to a candidate that is behind it.
-    pub fn check_a_replicas_log(&mut self) -> Outcome {
-        self.end_primary(Death::Crash)?;
-        let mut replicas = self.running();
-        let (Some(voter), Some(&other)) = (replicas.pop(), replicas.first()) else {
-            return Ok(());
-        };
-        // A replica may acknowledge a record shortly before it applies it.
-        self.idle(2)?;
-        for node in replicas {
-            self.crash(node);
-        }
-        let (candidate, held) = (self.members[other].id, self.members[voter].acknowledged);
-
-        // A voter may refuse everyone for as long as it believes that the primary is alive.
-        let mut accepts_shorter_log = false;
-        self.wait(self.settings.election_timeout * 2, &mut |cluster| {
-            cluster.describe_to(voter)?;
-            let mut vote =
-                |lsn| cluster.call(voter, async move |it| it.vote(candidate, Lsn(lsn)).await);
-            accepts_shorter_log = held > 0 && vote(held - 1)?;
-            Ok(accepts_shorter_log || vote(held)?)
-        })?;
-        if !accepts_shorter_log {
-            return Ok(());
-        }
-
-        // If a new node with one record grants such a vote too, the mistake is in `vote`.
-        self.launch(voter);
-        self.describe_to(voter)?;
-        let ignores_log = self.call(voter, async move |manager| {
-            let _ = manager.apply(record(1, 3)).await;
-            manager.vote(candidate, Lsn(0)).await
-        })?;
-        let rule = if ignores_log {
-            Rule::WinnersHaveVotes
-        } else {
-            Rule::RecordsArrive
-        };
-        let problem = format!(
-            "{} has acknowledged {held} records, but then voted for a candidate that lacks the \
-             last one",
-            self.name(voter)
-        );
-        Err(Stop::Broken(rule, problem))
     }
 }
 

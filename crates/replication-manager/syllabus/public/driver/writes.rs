@@ -1,26 +1,15 @@
-//! Writes records, and checks the essential rules of section 1.3.
+//! Writes records, and checks that they are acknowledged and arrive.
 
-use std::fmt::{self, Display};
-
-use super::super::shows;
+use super::super::version::{HAS_OPERATOR, WAITS_EXACTLY};
 use super::cluster::{Call, Cluster, State};
-use super::{Outcome, Rule, Stop, WriteCall};
+use super::rules::{FinishedWrite, Outcome, Rule, Stop, WriteAnswer};
+use super::steps::WriteCall;
+use super::table::shows;
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
 use crate::{Lsn, NodeRole, ReplicationError, WalRecord};
 
-type Answer = Result<(), ReplicationError>;
-
 /// A failed write may take all of `sync_timeout`, so a history has only this many.
 const MAX_FAILED_WRITES: u32 = 2;
-
-impl Display for WriteCall {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Replicate => "replicate",
-            Self::ReplicateSync => "replicate_sync",
-        })
-    }
-}
 
 /// A call that may wait for acknowledgements of the record at `lsn`.
 struct Waiter {
@@ -30,7 +19,7 @@ struct Waiter {
     required: usize,
     /// It must succeed with this many.
     enough: usize,
-    call: Call<Answer>,
+    call: Call<'static, WriteAnswer>,
 }
 
 pub fn record(lsn: u64, size: usize) -> WalRecord {
@@ -42,7 +31,12 @@ pub fn record(lsn: u64, size: usize) -> WalRecord {
 }
 
 impl Cluster<'_> {
-    fn write_call(&self, node: usize, call: WriteCall, record: WalRecord) -> Call<Answer> {
+    fn write_call(
+        &self,
+        node: usize,
+        call: WriteCall,
+        record: WalRecord,
+    ) -> Call<'static, WriteAnswer> {
         let manager = self.manager(node);
         Box::pin(async move {
             match call {
@@ -52,9 +46,12 @@ impl Cluster<'_> {
         })
     }
 
-    /// How many replicas a call for "all" of them must wait for. It may leave out former primaries.
+    /// How many replicas a call for "all" of them must wait for. The syllabus version lets it leave
+    /// out former primaries.
     fn all_required(&self) -> usize {
-        self.replicas().filter(|it| !it.has_led).count()
+        self.replicas()
+            .filter(|it| WAITS_EXACTLY || !it.has_led)
+            .count()
     }
 
     /// Prepares the write of the next record.
@@ -63,6 +60,8 @@ impl Cluster<'_> {
         let lsn = self.last_lsn();
         let all = self.members.len() - 1;
         let (required, enough) = match (call, self.settings.mode) {
+            (_, Synchronous) if WAITS_EXACTLY => (all, all),
+            (_, SemiSync) | (WriteCall::ReplicateSync, _) if WAITS_EXACTLY => (1, 1),
             (WriteCall::Replicate, Synchronous) => (0, all),
             (WriteCall::Replicate, SemiSync | Asynchronous) => (0, 1),
             (WriteCall::ReplicateSync, Synchronous) => (self.all_required(), all),
@@ -78,7 +77,7 @@ impl Cluster<'_> {
     }
 
     /// Waits for a call on the primary, and judges its answer.
-    fn finish(&mut self, mut waiter: Waiter) -> Outcome<Answer> {
+    fn finish(&mut self, mut waiter: Waiter) -> Outcome<WriteAnswer> {
         let mut answer = None;
         let mut acknowledged_since = None;
         self.wait_patiently(self.settings.sync_timeout * 10, &mut |cluster| {
@@ -96,28 +95,24 @@ impl Cluster<'_> {
             return Err(Stop::Broken(Rule::WritesWait, problem));
         };
 
-        let reached = self
-            .replicas()
-            .filter(|it| it.within_reach >= waiter.lsn)
-            .count();
-        if answer.is_ok() && reached < waiter.required {
-            let problem = format!(
-                "{name} returned Ok, but it needs {} of the replicas, and only {reached} \
-                 can have acknowledged the record",
-                waiter.required
-            );
-            return Err(Stop::Broken(Rule::WritesWait, problem));
-        }
+        let reached = self.replicas().filter(|it| {
+            let limit = if WAITS_EXACTLY {
+                it.acknowledged
+            } else {
+                it.within_reach
+            };
+            limit >= waiter.lsn
+        });
         // An acknowledgement that arrives shortly before the deadline may come too late.
         let margin = self.settings.sync_timeout * 3 / 4;
-        let was_ignored = acknowledged_since.is_some_and(|since| self.now > since + margin);
-        if answer.is_err() && was_ignored {
-            let problem = format!(
-                "{name} returned {answer:?}, although `replicas` had long shown that enough \
-                 replicas had acknowledged the record"
-            );
-            return Err(Stop::Broken(Rule::WritesSucceed, problem));
-        }
+        let write = FinishedWrite {
+            name,
+            answer: &answer,
+            required: waiter.required,
+            reached: reached.count(),
+            was_acknowledged_early: acknowledged_since.is_some_and(|it| self.now > it + margin),
+        };
+        write.judge()?;
         if answer.is_err() {
             self.run.step(format!("{name} returns {answer:?}"));
             self.failed_writes += 1;
@@ -125,7 +120,7 @@ impl Cluster<'_> {
         Ok(answer)
     }
 
-    fn write(&mut self, call: WriteCall, size: usize) -> Outcome<Answer> {
+    fn write(&mut self, call: WriteCall, size: usize) -> Outcome<WriteAnswer> {
         let waiter = self.next_write(call, size);
         let answer = self.finish(waiter)?;
         self.is_in_doubt = answer.is_err();
@@ -184,7 +179,7 @@ impl Cluster<'_> {
             lsn,
             required: self.all_required(),
             enough: self.members.len() - 1,
-            // The statement gives this call no deadline of its own.
+            // The syllabus version gives this call no deadline of its own.
             call: {
                 let limit = self.settings.sync_timeout;
                 Box::pin(async move {
@@ -210,7 +205,8 @@ impl Cluster<'_> {
             let problem = format!("{name} returned Ok, but that node is a replica");
             return Err(Stop::Broken(Rule::OnlyThePrimaryWrites, problem));
         }
-        if answer.is_ok() || !self.is_running(self.primary) || !self.watches_roles {
+        let has_primary = self.is_running(self.primary) && self.watches_roles;
+        if answer.is_ok() || !has_primary || !HAS_OPERATOR {
             return Ok(());
         }
 
@@ -296,13 +292,13 @@ impl Cluster<'_> {
                 None if answer.is_ok() => return Ok(()),
                 Some(node) if attempt >= 3 => {
                     let problem = format!(
-                        "{} is running, and the primary was given {} records, but in the \
-                         primary's `replicas` it stays at LSN {}",
+                        "{} is running, and the primary was given {} records, but that \
+                         node acknowledges none beyond LSN {}",
                         self.name(node),
                         self.last_lsn(),
                         self.members[node].acknowledged
                     );
-                    return Err(Stop::Broken(Rule::RecordsArrive, problem));
+                    return Err(Stop::Stalled(Rule::RecordsArrive, problem));
                 }
                 _ => {}
             }
@@ -311,6 +307,6 @@ impl Cluster<'_> {
             "the faults have stopped and enough replicas are running, but the fourth {call} still \
              returned {answer:?}"
         );
-        Err(Stop::Broken(Rule::WritesSucceed, problem))
+        Err(Stop::Stalled(Rule::WritesSucceed, problem))
     }
 }
