@@ -1,7 +1,5 @@
 //! Tells the driver what the full exercise demands, and which sections of the handout say so.
 
-use std::time::Duration;
-
 pub(super) use testbed::no_progress;
 
 pub(super) const ONE_LEADER: &str = "1.11";
@@ -13,6 +11,5 @@ pub(super) const TIMERS: &str = "1.6, 1.15";
 
 /// No essential rule needs `is_committed`.
 pub(super) const CHECKS_IS_COMMITTED: bool = false;
-/// Drawing a timeout only once is an ordinary mistake, even if two members happen to draw the same.
-/// The skew ends such a tie, and `timers` tests split votes on many pairs of members instead.
-pub(super) const TIMER_SKEW: Duration = Duration::from_micros(1);
+/// The handout promises split votes only among three members, which the cold starts test.
+pub(super) const SKEWS_TIMERS: bool = true;

@@ -1,6 +1,6 @@
 //! A driver for three members on one thread. The hidden tests use it too.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt::Debug;
 use std::time::Duration;
 
@@ -29,6 +29,8 @@ pub(crate) struct Cluster {
     requests: VecDeque<(u64, RaftOutput<String>)>,
     /// When each timer of each member is due.
     timers: BTreeMap<(u64, Timer), Duration>,
+    /// The election timeouts that each member has drawn.
+    timeouts: [BTreeSet<Duration>; 3],
     now: Duration,
 }
 
@@ -56,6 +58,7 @@ impl Cluster {
             cut_off: None,
             requests: VecDeque::new(),
             timers: ids.map(first_timer).into(),
+            timeouts: Default::default(),
             now: Duration::ZERO,
         }
     }
@@ -179,6 +182,7 @@ impl Cluster {
                     self.applied[self.position(id)].extend(commands);
                 }
                 RaftOutput::ScheduleElectionTimeout(after) => {
+                    self.timeouts[self.position(id)].insert(after);
                     self.timers.insert((id, Timer::Election), self.now + after);
                 }
                 RaftOutput::ScheduleHeartbeat(after) => {
@@ -220,20 +224,22 @@ impl Cluster {
     }
 }
 
-/// Runs 16 clusters with different ids, in which one member is down from the start. If the other two
-/// never elect a leader in several of them, this returns the ids of those pairs.
+/// Runs 16 clusters with different ids, in which one member is down from the start. Returns the
+/// pairs that never elect a leader, unless they may just be unlucky.
 pub(crate) fn check_bare_majorities() -> Result<(), Vec<[u64; 2]>> {
     /// Members that draw their timeout only once can tie by chance, which is a lesser mistake.
     const MAX_UNLUCKY_PAIRS: usize = 2;
 
     let mut stuck = Vec::new();
-    for down in 0..16 {
-        let mut cluster = Cluster::starting_at(down);
-        cluster.cut_off = Some(down);
-        if !cluster.elects_a_leader() {
-            stuck.push([down + 1, down + 2]);
+    for first in 0..16 {
+        let mut cluster = Cluster::starting_at(first);
+        cluster.cut_off = Some(first + 2);
+        if cluster.elects_a_leader() {
+            continue;
         }
-        if stuck.len() > MAX_UNLUCKY_PAIRS {
+        stuck.push([first, first + 1]);
+        let has_drawn_again = cluster.timeouts[..2].iter().all(|drawn| drawn.len() > 1);
+        if has_drawn_again || stuck.len() > MAX_UNLUCKY_PAIRS {
             return Err(stuck);
         }
     }

@@ -1,7 +1,5 @@
 //! Tells the driver what this version of the exercise demands, and which sections say so.
 
-use std::time::Duration;
-
 pub(super) const ONE_LEADER: &str = "1.2";
 pub(super) const COMPLETE_LEADER: &str = "1.2";
 pub(super) const LOGS_MATCH: &str = "1.3";
@@ -11,8 +9,8 @@ pub(super) const TIMERS: &str = "1.4, 1.5";
 
 /// Whether `is_committed` must agree with `commit_index`.
 pub(super) const CHECKS_IS_COMMITTED: bool = true;
-/// Each node's timers fire this much later than those of the node before it.
-pub(super) const TIMER_SKEW: Duration = Duration::ZERO;
+/// Whether the timers of two nodes never fire together, except in a cold start.
+pub(super) const SKEWS_TIMERS: bool = false;
 
 /// Returns the message for a cluster that has not done its job.
 pub(super) fn no_progress(message: String) -> String {

@@ -65,6 +65,12 @@ impl Judge {
         !self.leaders.is_empty() || !self.entries.is_empty() || !self.committed.is_empty()
     }
 
+    /// Returns another node that is known to have led the member's current term.
+    pub fn rival_of(&self, it: &Member) -> Option<NodeId> {
+        let leader = self.leaders.get(&it.node.current_term());
+        leader.copied().filter(|&id| id != it.id)
+    }
+
     fn check_leader(&mut self, Member { id, node, .. }: &Member) -> Result<(), String> {
         if node.state() != Leader {
             return Ok(());
