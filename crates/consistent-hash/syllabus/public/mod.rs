@@ -1,6 +1,6 @@
 //! The syllabus's scenarios, and checks of the essential rules.
 
-pub(super) use self::driver::{node, ring_of};
+pub(super) use self::driver::cluster::{node, ring_of};
 use crate::{ConsistentHashRing, LookupResult};
 
 pub(super) mod driver;
