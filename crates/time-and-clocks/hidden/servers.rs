@@ -1,5 +1,6 @@
 //! Criterion "servers": a minority of wrong servers does not change the result.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use testbed::strategy::BoxedStrategy;
@@ -81,7 +82,9 @@ fn the_bounds_hold_the_truth_and_grow_with_time() {
     the_future_has_not_passed();
     check_random_bounds("bounds", 200, client_calls::with_drift);
     check_random_bounds("failed syncs", 40, client_calls::with_a_failed_sync);
-    commit_wait_ends_once_the_server_replies();
+    for (servers, silent) in [(1, 0..0), (3, 0..1), (3, 2..3), (4, 1..2), (7, 0..3)] {
+        commit_wait_ends_once_a_majority_replies(servers, silent);
+    }
 }
 
 /// Very wide bounds contain the true time trivially. A client that ignores the reply needs bounds
@@ -130,11 +133,13 @@ fn the_future_has_not_passed() {
 }
 
 /// A client that always answers `false` is safe, but no write that waits for it is ever confirmed.
-fn commit_wait_ends_once_the_server_replies() {
-    let (world, mut client) = new_client(1);
+fn commit_wait_ends_once_a_majority_replies(servers: usize, silent: Range<usize>) {
+    let (world, mut client) = new_client(servers);
     let written = world.in_seconds(0.0);
     for reply in [Reply::Missing, Reply::Right] {
-        world.now().replies = vec![reply];
+        let mut replies = vec![reply; servers];
+        replies[silent.clone()].fill(Reply::Missing);
+        world.now().replies = replies;
         for _ in 0..10 {
             world.pass(3600.0);
             let _ = world.sync(client.sync());
@@ -144,10 +149,11 @@ fn commit_wait_ends_once_the_server_replies() {
     let has_passed = client.has_passed(written);
     check(
         has_passed,
-        &no_progress(
+        &no_progress(format!(
             "has_passed() of a time 20 hours ago, after ten calls of sync() without a reply, and \
-             ten with a reply that has the true time",
-        ),
+             ten in which {} of {servers} servers reply with the true time",
+            servers - silent.len()
+        )),
         &has_passed,
         "true, because `has_passed(time)` is true once the earliest possible time, `bounds().0`, \
          is later than `time` (1.3, 1.4)",

@@ -98,6 +98,10 @@ fn setting_the_wall_clock_back_keeps_the_order() {
 #[test_kit::test]
 fn a_wrong_clock_cannot_drag_this_one_along() {
     let (_, mut clock) = node();
+    clock.receive(at(100, 0)).expect(
+        "the message should be accepted, because 100 is behind the wall clock, and `max_ahead` \
+         limits only how far a message may be ahead",
+    );
     clock.receive(at(1400, 0)).expect(
         "the message should be accepted, because 1,400 is only 400 ms ahead of the wall clock",
     );
