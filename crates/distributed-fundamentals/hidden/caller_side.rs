@@ -26,11 +26,18 @@ pub fn answered_call_returns() -> bool {
 }
 
 /// Whether any of many calls returns its response after the first try has lost it. One is enough,
-/// so that a mistake in the budget does not count as never retrying.
-pub fn lost_response_is_asked_for_again() -> bool {
+/// so that a mistake in the budget does not count as never retrying. A call that spends its time
+/// waiting for the first try is accepted too, because its mistake is one of timing.
+pub fn lost_response_is_asked_for_again(first: Try) -> bool {
     let mut client = Client::new();
-    let tries = [Fate::RESPONSE_LOST, Fate::Response].map(Try::immediate);
-    (0..100).any(|_| matches!(client.call(&tries, MONTH).outcome, Some(Ok(_))))
+    let tries = [first, Try::immediate(Fate::Response)];
+    let half_of_its_time = ms(client.setup.time_ms) / 2;
+    (0..100).any(|_| {
+        let call = client.call(&tries, MONTH);
+        let has_waited =
+            matches!(first.fate, Fate::Never { .. }) && call.end - call.start >= half_of_its_time;
+        matches!(call.outcome, Some(Ok(_))) || has_waited
+    })
 }
 
 /// Whether a call returns, however late, if none of its tries ever gets a result.

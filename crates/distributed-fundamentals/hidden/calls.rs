@@ -4,6 +4,7 @@
 use testbed::strategy::Strategy;
 use testbed::{MANY, check, in_setup, no_progress, not_returned};
 
+use super::call_script::{Fate, Try};
 use super::random_calls::{batches, calls, calls_with_a_dropped_pause, long_calls};
 use super::receivers;
 
@@ -76,16 +77,24 @@ fn an_error_says_whether_it_may_have_happened() {
 
 #[test]
 fn a_call_retries_and_never_waits_forever() {
-    let succeeded = submission_side::lost_response_is_asked_for_again();
-    check(
-        succeeded == reference_side::lost_response_is_asked_for_again(),
-        &no_progress(
-            "whether any of 100 calls succeeds, if each gets `PacketLost` for its first try and \
-             would get its response for the second",
-        ),
-        &succeeded,
-        "true, because a call must try again while it has tries, budget and time left (1.5)",
-    );
+    let request_arrives = true;
+    for loss in [
+        Fate::PacketLost { request_arrives },
+        Fate::Timeout { request_arrives },
+        Fate::Never { request_arrives },
+    ] {
+        let first = Try::immediate(loss);
+        let succeeded = submission_side::lost_response_is_asked_for_again(first);
+        check(
+            succeeded == reference_side::lost_response_is_asked_for_again(first),
+            &no_progress(format!(
+                "whether any of 100 calls succeeds, if each gets {first:?} for its first try and \
+                 would get its response for the second"
+            )),
+            &succeeded,
+            "true, because a call must try again while it has tries, budget and time left (1.5)",
+        );
+    }
 
     // The retry is of use only if the receiver repeats its response.
     receivers::agree_on_keys(&[7, 7]);

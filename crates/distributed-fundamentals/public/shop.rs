@@ -182,6 +182,19 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
     );
 }
 
+/// Section 1.5.
+#[test_kit::test(start_paused = true)]
+async fn a_call_tries_again_however_its_response_was_lost() {
+    for loss in [ResponseLost, TimedOut, Silence] {
+        let network = Network::new(&[loss, Answered]);
+        assert_eq!(
+            pay(&mut network.caller(7, 10), MINUTE).await,
+            Ok("receipt 1".into()),
+            "the call should try again after {loss:?}, and return the response of its second try"
+        );
+    }
+}
+
 /// Section 1.5, hint 4.
 #[test_kit::test(start_paused = true)]
 async fn a_refusal_does_not_remove_the_doubt() {
