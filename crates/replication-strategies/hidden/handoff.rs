@@ -104,24 +104,54 @@ fn an_acknowledged_write_reaches_its_home_nodes() {
 
 #[test]
 fn a_home_node_that_returns_gets_the_write_that_it_missed() {
-    let cluster = with_nodes(LeaderlessCluster::new(3, 2, 2), &["a", "b", "c", "d", "e"]);
-    cluster.set_available("c", false);
-    let _ = block_on(cluster.put("tea", Some("1"), &VersionVector::new(), time(0)));
-    block_on(cluster.deliver_hints());
-    cluster.set_available("c", true);
-    for _ in 0..100 {
-        block_on(cluster.deliver_hints());
+    for returning in HOME_NODES {
+        hints_reach_a_returning_node(returning, None);
+        for absent in HOME_NODES.into_iter().filter(|node| *node != returning) {
+            hints_reach_a_returning_node(returning, Some(absent));
+        }
     }
+}
 
-    let action = "home nodes a, b and c, stand-ins d and e: put \"1\" and deliver_hints() while c \
-                  does not answer, then 100 more calls while it does: the values at c";
-    check_eq(
-        &no_progress(action),
-        values(&cluster, "c", "tea"),
-        vec!["1".to_owned()],
-        "A stand-in keeps a hint for a home node that misses a write, and `deliver_hints` brings \
-         it to that node once both answer. (1.7)",
-    );
+/// The node `returning` misses a write. The stand-in also has an older hint for the node `absent`,
+/// which does not answer during any delivery.
+fn hints_reach_a_returning_node(returning: &str, absent: Option<&str>) {
+    let strict = LeaderlessCluster::new(3, 2, 2);
+    for (cluster, quorum) in [(strict, "strict"), (try_sloppy(2), "sloppy")] {
+        let cluster = with_nodes(cluster, &[&HOME_NODES[..], &STAND_INS].concat());
+        let put_without = |node, key| {
+            cluster.set_available(node, false);
+            let _ = block_on(cluster.put(key, Some("1"), &VersionVector::new(), time(0)));
+            cluster.set_available(node, true);
+        };
+        if let Some(absent) = absent {
+            put_without(absent, "milk");
+        }
+        put_without(returning, "tea");
+
+        set_available(&cluster, absent.as_slice(), false);
+        cluster.set_available(returning, false);
+        block_on(cluster.deliver_hints());
+        cluster.set_available(returning, true);
+        for _ in 0..100 {
+            block_on(cluster.deliver_hints());
+        }
+
+        let meanwhile = absent.map_or(String::new(), |absent| {
+            format!(" Node {absent} has missed an earlier write, and answers none of these calls.")
+        });
+        let action = format!(
+            "a {quorum} quorum with the home nodes a, b and c, and the stand-ins d and e: put \
+             \"1\" and deliver_hints() while {returning} does not answer, then 100 more calls \
+             while it does.{meanwhile} The values at {returning}"
+        );
+        check_eq(
+            &no_progress(action),
+            values(&cluster, returning, "tea"),
+            vec!["1".to_owned()],
+            "A stand-in keeps a hint for a home node that misses a write, and `deliver_hints` \
+             brings it to that node once both answer. (1.7)",
+        );
+    }
 }
 
 /// The nodes in `away` miss a write, and only those in `back` return in time for the first

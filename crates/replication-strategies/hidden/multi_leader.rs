@@ -5,7 +5,7 @@ use std::fmt;
 
 use chrono::{DateTime, Utc};
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, select, vec};
-use testbed::{Difference, block_on, check_eq, in_setup, no_progress};
+use testbed::{Difference, block_on, check, check_eq, in_setup, no_progress};
 
 use super::{DIFFERING_KEYS, keys, time, times};
 use crate::{ConflictResolver, ConflictableValue, LeaderNode, MultiLeaderCluster};
@@ -267,22 +267,41 @@ fn leaders_bring_back_no_replaced_value() {
 #[test]
 fn leaders_that_keep_exchanging_get_every_write() {
     let cluster = merging_cluster();
-    for leader in LEADERS {
-        let _ = block_on(cluster.write(leader, leader, "1", time(0)));
-    }
-    for _ in 0..100 {
-        run_to_convergence(&cluster, &[]);
-    }
+    let write_and_exchange = |writes: &[(&str, &str, &str)]| {
+        for (leader, key, value) in writes {
+            let _ = block_on(cluster.write(leader, key, value, time(0)));
+        }
+        for _ in 0..100 {
+            run_to_convergence(&cluster, &[]);
+        }
 
-    let counts: Vec<_> = cluster.leaders().iter().map(|it| it.data.len()).collect();
-    let action = "each of three leaders writes a key of its own, and then each pair exchanges 200 \
-                  times: the number of keys at each leader";
-    check_eq(
-        &no_progress(action),
-        counts,
-        vec![3; 3],
-        "`exchange` must give each of the two leaders the writes of both. (1.5)",
-    );
+        for leader in cluster.leaders() {
+            for (writer, key, value) in writes {
+                let action = format!(
+                    "{writer} writes {value:?} to the key {key}, and then each pair of leaders \
+                     exchanges 200 times: the values of that key at {}",
+                    leader.id
+                );
+                let found = siblings(&leader, key);
+                check(
+                    found.iter().any(|found| found == value),
+                    &no_progress(action),
+                    &found,
+                    &format!(
+                        "values that include {value:?}, because `exchange` must give each of the \
+                         two leaders the writes of both (1.5)"
+                    ),
+                );
+            }
+        }
+    };
+
+    // The leaders write keys of their own, then all the same key, and then overwrite it in turn.
+    write_and_exchange(&LEADERS.map(|leader| (leader, leader, "1")));
+    write_and_exchange(&LEADERS.map(|leader| (leader, "tea", leader)));
+    for (leader, value) in LEADERS.into_iter().zip(["2", "3", "4"]) {
+        write_and_exchange(&[(leader, "tea", value)]);
+    }
 }
 
 /// Returns the sorted union of the words in two strings.
