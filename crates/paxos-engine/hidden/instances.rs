@@ -160,27 +160,61 @@ async fn an_acceptor_that_was_away_keeps_its_promise() {
 
 #[tokio::test]
 async fn retries_get_a_value_chosen_once_all_acceptors_are_up() {
+    for (early, late) in EARLY_AND_LATE {
+        for up in 0..=4 {
+            let (mut instance, result) = propose_late((early, late), up, true).await;
+            let situation = format!(
+                "Proposer {early} proposes five times while {up} of 4 acceptors are up. Then all \
+                 recover, and proposer {late} proposes"
+            );
+            retry_until_chosen(&mut instance, result, &situation).await;
+        }
+    }
+    a_bare_majority_is_enough().await;
+}
+
+async fn a_bare_majority_is_enough() {
+    for total in 1..=7_u64 {
+        // Each minority is a run of neighbouring ids, which may wrap around.
+        for first in 0..total {
+            let down: Vec<u64> = (0..(total - 1) / 2).map(|n| (first + n) % total).collect();
+            let mut instance = PaxosInstance::new(1, total as usize, 0);
+            for &id in &down {
+                instance.fail_acceptor(id);
+            }
+
+            let result = instance.propose(value("y")).await;
+            let situation =
+                format!("Proposer 1 proposes to {total} acceptors, of which {down:?} are down");
+            retry_until_chosen(&mut instance, result, &situation).await;
+        }
+    }
+}
+
+/// Repeats a proposal that has ended with `result`, and fails unless a value is chosen in the end.
+async fn retry_until_chosen(
+    instance: &mut PaxosInstance,
+    mut result: ConsensusResult,
+    situation: &str,
+) {
     // A proposer that ignores every `Nack` needs only five retries to catch up.
     const MAX_RETRIES: usize = 1_000;
 
-    for (early, late) in EARLY_AND_LATE {
-        for up in 0..=4 {
-            let (mut instance, mut result) = propose_late((early, late), up, true).await;
-            for _ in 0..MAX_RETRIES {
-                if !matches!(result, ConsensusResult::Chosen(_)) {
-                    result = instance.propose(value("y")).await;
-                }
-            }
-            let action = testbed::no_progress(format!(
-                "Proposer {early} proposes five times while {up} of 4 acceptors are up. Then all \
-                 recover, and proposer {late} proposes. The result of its retry {MAX_RETRIES}"
-            ));
-            let expected = "`Chosen`. While all acceptors are up, a proposer that keeps retrying \
-                must get a value chosen. (1.7)";
-            let is_chosen = matches!(result, ConsensusResult::Chosen(_));
-            check(is_chosen, &action, &result, expected);
+    for _ in 0..MAX_RETRIES {
+        if matches!(result, ConsensusResult::Chosen(_)) {
+            break;
         }
+        result = instance.propose(value("y")).await;
     }
+    check(
+        matches!(result, ConsensusResult::Chosen(_)),
+        &testbed::no_progress(format!(
+            "{situation}. The result of its retry {MAX_RETRIES}"
+        )),
+        &result,
+        "`Chosen`. While a majority of the acceptors is up, a proposer that keeps retrying must \
+         get a value chosen. (1.7)",
+    );
 }
 
 #[tokio::test]
