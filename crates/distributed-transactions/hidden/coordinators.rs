@@ -1,6 +1,7 @@
 //! Criterion "coordinators": one outcome, whatever crashes and whichever messages are lost.
 
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use testbed::strategy::BoxedStrategy;
@@ -168,8 +169,35 @@ fn has_told_all(network: &Network, outcome: Outcome) -> Result<(), BrokenRule> {
 
 #[tokio::test(start_paused = true)]
 async fn a_transaction_commits_once_all_messages_arrive_again() {
-    let network = Network::new(2, Duration::from_secs(1));
-    let mut coordinator = links::coordinator(&network);
+    for (network, answer) in networks_with_timely_answers() {
+        commit_after_losses(&network, answer).await;
+    }
+}
+
+/// Returns new networks of several sizes and timeouts, each with the way in which its participants
+/// answer once the faults have stopped.
+fn networks_with_timely_answers() -> Vec<(Arc<Network>, Fate)> {
+    let mut networks = Vec::new();
+    for participants in 1..=5 {
+        for timeout in [1_000, 50].map(Duration::from_millis) {
+            // Being somewhat impatient breaks no essential rule, so no answer comes near the limit.
+            for answer in [Fate::AT_ONCE, Fate::AnsweredAfter { percent: 40 }] {
+                networks.push((Network::new(participants, timeout), answer));
+            }
+        }
+    }
+    networks
+}
+
+fn describe_participants(network: &Network, answer: Fate) -> String {
+    format!(
+        "{} participants and a timeout of {:?}, where each request is {answer:?}",
+        network.participants, network.timeout
+    )
+}
+
+async fn commit_after_losses(network: &Arc<Network>, answer: Fate) {
+    let mut coordinator = links::coordinator(network);
     for prepare in [Fate::AT_ONCE, Fate::IsLost] {
         let plan = Plan {
             able: true,
@@ -178,40 +206,56 @@ async fn a_transaction_commits_once_all_messages_arrive_again() {
         };
         let txn = network.begin_execute(&[Plan::YES, plan], None);
         let call = format!("execute() with a participant that is {plan:?}");
-        let _ = finish(&network, &call, coordinator.execute(&txn)).await;
+        let _ = finish(network, &call, coordinator.execute(&txn)).await;
     }
 
-    let txn = network.begin_execute(&[Plan::YES], None);
-    let call = "execute() with participants that vote yes at once, after two other transactions";
-    let result = finish(&network, call, coordinator.execute(&txn)).await;
-    check_eq(&no_progress(call), result, Ok(()), JOB);
+    let plan = Plan {
+        able: true,
+        prepare: answer,
+        decision: answer,
+    };
+    let txn = network.begin_execute(&[plan], None);
+    let call = format!(
+        "the third execute(), with {} and all vote yes",
+        describe_participants(network, answer)
+    );
+    let result = finish(network, &call, coordinator.execute(&txn)).await;
+    check_eq(&no_progress(&call), result, Ok(()), JOB);
 
     // The decision may be sent in the background.
     sleep(Duration::from_secs(60)).await;
     let committed = network.state().transactions[&txn].told_commit.len();
     let action = no_progress(format!("the number of participants that commit in {call}"));
-    check_eq(&action, committed, 2, JOB);
+    check_eq(&action, committed, network.participants, JOB);
 }
 
 #[tokio::test(start_paused = true)]
 async fn recovery_ends_once_all_messages_arrive_again() {
+    for (network, answer) in networks_with_timely_answers() {
+        recover_after_losses(&network, answer).await;
+    }
+}
+
+async fn recover_after_losses(network: &Arc<Network>, answer: Fate) {
     const MAX_CALLS: usize = 100;
 
-    let network = Network::new(2, Duration::from_secs(1));
     for last in [TwoPCPhase::Commit, TwoPCPhase::Prepare, TwoPCPhase::Abort] {
         network.leave_behind(last, false);
     }
-    let mut coordinator = links::coordinator(&network);
+    let mut coordinator = links::coordinator(network);
     network.begin_resume(&[Fate::AT_ONCE, Fate::IsLost]);
     let call = "resume() with a participant whose decisions are lost";
-    finish(&network, call, coordinator.resume()).await;
+    finish(network, call, coordinator.resume()).await;
 
-    network.begin_resume(&[Fate::AT_ONCE]);
+    network.begin_resume(&[answer]);
     let mut is_confirmed = false;
     for _ in 0..MAX_CALLS {
-        is_confirmed = is_confirmed || finish(&network, "resume()", coordinator.resume()).await;
+        is_confirmed = is_confirmed || finish(network, "resume()", coordinator.resume()).await;
     }
-    let call = format!("call {MAX_CALLS} of resume(), with participants that confirm at once");
+    let call = format!(
+        "call {MAX_CALLS} of resume(), with {}",
+        describe_participants(network, answer)
+    );
     check_eq(&no_progress(call), is_confirmed, true, JOB);
 }
 

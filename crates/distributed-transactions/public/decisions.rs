@@ -178,6 +178,24 @@ async fn a_yes_after_the_timeout_counts_as_a_no() {
     );
 }
 
+/// Section 1.4.
+#[test_kit::test(start_paused = true)]
+async fn each_vote_may_take_its_time() {
+    let company = || Company {
+        delay: Duration::from_millis(400),
+        ..Company::new(Some(VoteCommit))
+    };
+    let mut coordinator = coordinator(&[company(), company(), company()], Disk::default());
+
+    let result = timeout(MINUTE, coordinator.execute("rome")).await;
+    assert_eq!(
+        result.expect("`execute` should return within a minute"),
+        Ok(()),
+        "the transaction should commit: the timeout is one second, and each of the three votes \
+         takes only 400 ms"
+    );
+}
+
 /// Section 1.4, hint 4.
 #[test_kit::test(start_paused = true)]
 async fn slow_participants_hear_the_decision_too() {
