@@ -111,7 +111,7 @@ async fn a_service_is_found_for_as_long_as_it_is_registered() {
         let mut ids: Vec<&str> = found.iter().map(|instance| instance.id.as_str()).collect();
         ids.sort_unstable();
         check_eq(
-            &format!("the ids that `discover` finds {when}"),
+            &format!("the ids that `discover` finds for `web` in `a` {when}"),
             &ids[..],
             expected,
             "`discover` must find a service from its registration until it is deregistered or its \
@@ -123,6 +123,28 @@ async fn a_service_is_found_for_as_long_as_it_is_registered() {
     let leaving_lease = register(&registry, "leaves", Vec::new()).await;
     let renewed_lease = register(&registry, "stays", Vec::new()).await;
     expect("after three registrations", &["crashes", "leaves", "stays"]).await;
+
+    // Other services come and go. Those of another namespace may have the same ids.
+    for (id, name, namespace) in [
+        ("stays", "web", "b"),
+        ("leaves", "api", "b"),
+        ("1", "api", "a"),
+    ] {
+        let other = registry.register_service(registration(id, name, namespace));
+        let lease = prepared("register_service", other.await);
+        let when =
+            format!("after `{id}` was registered as `{name}` in the namespace `{namespace}`");
+        let found = prepared("discover", registry.discover(name, namespace).await);
+        check(
+            found.iter().any(|instance| instance.id == id),
+            &format!("what `discover` finds under that name {when}"),
+            &found,
+            "that instance, because a service is found from its registration on (1.8)",
+        );
+        let _ = registry.lease_revoke(lease).await;
+        let when = format!("{when}, and its lease was revoked");
+        expect(&when, &["crashes", "leaves", "stays"]).await;
+    }
 
     // The lease ends by either call, so `deregister_service` need not work.
     try_call(registry.deregister_service("leaves", "a")).await;
