@@ -253,6 +253,38 @@ fn requests_go_to_healthy_members_that_are_alive_and_ready() {
             }
         }
     }
+    for members in [2, 3, 5] {
+        for unready in 0..members {
+            all_others_serve(members, unready);
+        }
+    }
+}
+
+/// One of several members is not ready. The larger clusters have more members than shards.
+fn all_others_serve(members: u64, unready: u64) {
+    let manager = manager_with_shards(2);
+    let now = Instant::now();
+    for node in ids(0..members) {
+        manager.join(node, "", now);
+    }
+    let probes = HealthProbes {
+        liveness: true,
+        readiness: false,
+    };
+    _ = manager.on_probes(NodeId(unready), probes);
+
+    // The order of the list is not essential.
+    let mut serving = manager.serving();
+    serving.sort_unstable();
+    check_eq(
+        &format!(
+            "`serving`, sorted, after {members} nodes have joined a cluster with 2 shards, and \
+             node {unready} has reported that it is not ready"
+        ),
+        serving,
+        ids((0..members).filter(|id| *id != unready)),
+        SERVING,
+    );
 }
 
 fn check_serving_after_each(events: [MemberEvent; 4]) {
