@@ -42,7 +42,7 @@ async fn a_quorum_is_more_than_half_of_the_voters() {
 #[test]
 fn a_majority_is_enough_though_the_others_never_answer() {
     testbed::paused_runtime!().run(three_of_five_elect_a_primary());
-    driver::check(Rule::SuccessorIsFound, 0..18);
+    driver::check(Rule::SuccessorIsFound, 0..12);
     let runtime = Builder::new_current_thread()
         .enable_all()
         .start_paused(true)

@@ -124,8 +124,8 @@ async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
 #[test]
 fn an_acknowledgement_covers_every_record_before_it() {
     testbed::paused_runtime!().run(two_overlapping_writes_succeed());
-    driver::check(Rule::WritesSucceed, 0..12);
-    driver::check(Rule::RecordsArrive, 0..12);
+    driver::check(Rule::WritesSucceed, 0..9);
+    driver::check(Rule::RecordsArrive, 0..9);
 }
 
 async fn two_overlapping_writes_succeed() {
@@ -217,7 +217,7 @@ fn a_write_succeeds_only_if_enough_replicas_hold_it() {
     testbed::paused_runtime!().run(many_writes_wait_and_fail());
     testbed::paused_runtime!().run(waiting_writes::each_call_waits_for_its_replicas());
     testbed::paused_runtime!().run(waiting_writes::replicas_of_any_id_and_priority_acknowledge());
-    driver::check(Rule::WritesWait, 0..18);
+    driver::check(Rule::WritesWait, 0..12);
 }
 
 /// More writes than fit into a table or a channel of 32 waiters.

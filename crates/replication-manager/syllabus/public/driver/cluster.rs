@@ -19,7 +19,8 @@ use super::rules::{Outcome, Stop};
 use super::steps::Settings;
 use crate::{NodeId, NodeRole, ReplicationConfig, ReplicationManager};
 
-const TICKS_PER_HEARTBEAT: u32 = 10;
+/// A message over TCP takes a tick or two, so the ticks must then be short.
+const TICKS_PER_HEARTBEAT: u32 = if USES_TCP { 10 } else { 4 };
 /// The length of a tick while the driver waits in real time.
 const REAL_TICK: Duration = Duration::from_millis(2);
 /// How much real time a `sync_timeout` takes in slow motion.

@@ -1,5 +1,7 @@
 //! Waits for the elections that the nodes hold by themselves.
 
+use std::time::Duration;
+
 use super::super::version::{HAS_OPERATOR, is_elected, read_log};
 use super::cluster::Cluster;
 use super::rules::{Outcome, Rule, Stop};
@@ -14,6 +16,16 @@ impl Cluster<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// Waits for up to `time`, and returns the node that has been elected by then.
+    fn watch_elections(&mut self, time: Duration) -> Outcome<Option<usize>> {
+        let mut winner = None;
+        self.wait(time, &mut |cluster| {
+            winner = cluster.elected_node()?;
+            Ok(winner.is_some())
+        })?;
+        Ok(winner)
     }
 
     /// Waits until the running nodes, which are a majority, have elected one of them.
@@ -53,11 +65,8 @@ impl Cluster<'_> {
         is_calm: bool,
     ) -> Outcome<usize> {
         // A voter refuses everyone for as long as it believes that the primary is alive.
-        let mut winner = None;
-        self.wait(self.settings.election_timeout, &mut |cluster| {
-            winner = cluster.elected_node()?;
-            Ok(winner.is_some())
-        })?;
+        let timeout = self.settings.election_timeout;
+        let mut winner = self.watch_elections(timeout)?;
         if let Some(node) = candidate.filter(|&it| winner.is_none() && self.is_running(it)) {
             self.note(node, call);
             self.attempt(node, call)?;
@@ -68,9 +77,10 @@ impl Cluster<'_> {
             Some(node) => node,
             None => {
                 self.resume_all()?;
-                match self.await_election() {
-                    Err(_) if !self.must_elect() => return Err(Stop::Open),
-                    outcome => outcome?,
+                if self.must_elect() {
+                    self.await_election()?
+                } else {
+                    self.watch_elections(timeout * 2)?.ok_or(Stop::Open)?
                 }
             }
         };
