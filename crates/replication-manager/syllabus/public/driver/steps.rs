@@ -254,6 +254,10 @@ pub fn draw_history(run: &Run, rule: Rule) -> (Settings, Vec<Step>) {
             steps.insert(0, Step::Write(Replicate, run.pick(&[1, 12])));
             if rule == Rule::SuccessorIsFound {
                 steps.insert(run.number(1..=steps.len()), failover_for(run, rule, last));
+            } else if run.seed() % 2 == 1 {
+                // The candidate starts only after the primary has died, so it lacks records.
+                settings.late_nodes = 1;
+                steps.retain(|step| !matches!(step, Step::Resume(_) | Step::Failover(..)));
             } else {
                 settings.keeps_majority = run.chance(50);
             }

@@ -56,21 +56,29 @@ impl Cluster<'_> {
         Ok(())
     }
 
-    /// Lets the nodes replace the dead primary by themselves. At first, only those take part that
-    /// were running when it died, and the `candidate` is asked to make the `call`.
+    /// Lets the nodes replace the dead primary by themselves. At first, only the running ones take
+    /// part, together with the `candidate`, which is asked to make the `call`.
     pub fn await_successor(
         &mut self,
         call: ElectionCall,
         candidate: Option<usize>,
         is_calm: bool,
     ) -> Outcome<usize> {
-        // A voter refuses everyone for as long as it believes that the primary is alive.
+        // A voter refuses everyone for as long as it believes that the primary is alive, and soon
+        // afterwards it stands itself. The candidate keeps trying, so that it hits the gap.
         let timeout = self.settings.election_timeout;
-        let mut winner = self.watch_elections(timeout)?;
-        if let Some(node) = candidate.filter(|&it| winner.is_none() && self.is_running(it)) {
-            self.note(node, call);
-            self.attempt(node, call)?;
-            winner = self.elected_node()?;
+        let gap = self.settings.heartbeat_interval * 2;
+        let mut winner = self.watch_elections(timeout - gap)?;
+        if let Some(node) = candidate.filter(|_| winner.is_none()) {
+            self.resume(node)?;
+            if self.is_running(node) {
+                self.note(node, format!("{call}, repeatedly"));
+                self.wait(gap, &mut |cluster| {
+                    cluster.attempt(node, call)?;
+                    winner = cluster.elected_node()?;
+                    Ok(winner.is_some())
+                })?;
+            }
         }
 
         let winner = match winner {
