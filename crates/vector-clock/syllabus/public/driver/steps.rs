@@ -56,9 +56,27 @@ fn turn(run: &Run) -> u64 {
     }
 }
 
+/// Passes a message along some nodes, the last of which sends it to all others. The clocks of those
+/// receivers then differ in nothing but one node's name, which random steps hardly ever achieve.
+fn draw_broadcast(run: &Run, count: usize) -> Vec<Step> {
+    let mut receivers: Vec<usize> = (0..count).collect();
+    let mut sender = receivers.remove(run.number(0..=count - 1));
+    let mut steps = vec![(sender, Action::Tick)];
+    for _ in 0..run.number(1..=count - 3) {
+        let next = receivers.remove(run.number(0..=receivers.len() - 1));
+        steps.push((next, Action::Receive { sender, delay: 0 }));
+        sender = next;
+    }
+    let receive = |node| (node, Action::Receive { sender, delay: 0 });
+    steps.extend(receivers.into_iter().map(receive));
+    steps
+}
+
 pub fn draw_history(run: &Run, allows_wide_clocks: bool) -> (Settings, Vec<Step>) {
     let is_wide = allows_wide_clocks && turn(run) % 20 == 16;
-    let count = run.pick(&[2, 3, 3, 4, 6]);
+    let has_broadcast = turn(run) % 3 == 1;
+    let usual_count = run.pick(&[2, 3, 3, 4, 6]);
+    let count = if has_broadcast { 6 } else { usual_count };
     // Each of the odd ids takes a turn as the first.
     let name_turn = turn(run);
     let first = name_turn as usize / 2;
@@ -81,7 +99,7 @@ pub fn draw_history(run: &Run, allows_wide_clocks: bool) -> (Settings, Vec<Step>
 
     // Wide clocks take longer to compare.
     let usual = if is_wide { 5 } else { 14 };
-    let steps = run.history(usual, || {
+    let mut steps = run.history(usual, || {
         let action = match run.number(1..=10) {
             1..=3 => Action::Tick,
             4 => run.pick(&[Action::Restart, Action::Reload]),
@@ -92,5 +110,8 @@ pub fn draw_history(run: &Run, allows_wide_clocks: bool) -> (Settings, Vec<Step>
         };
         (run.number(0..=count - 1), action)
     });
+    if has_broadcast {
+        steps.splice(..0, draw_broadcast(run, count));
+    }
     (settings, steps)
 }
