@@ -3,6 +3,7 @@
 use testbed::{check, check_eq};
 
 use super::calls::Topic;
+use super::driver::{self, Rule};
 use super::members::agree;
 use super::one_member::{LARGE, belief, hear, hear_list, member, runs, ticks_answered};
 use super::sent_actions::{describe_actions, sends, sent_updates, sync_requests};
@@ -57,6 +58,7 @@ fn the_answer_to_a_list_contains_no_death() {
 #[test]
 fn the_greatest_claim_counts_in_gossip_and_in_lists() {
     model::claims::the_list_keeps_the_greatest_claim(&runs("greatest_claims"));
+    driver::check(Rule::Incarnations, 0..19);
 }
 
 #[test]
@@ -144,5 +146,5 @@ fn only_bad_news_of_a_list_are_passed_on() {
 
 #[test]
 fn the_gossip_ends_after_a_partition() {
-    check_rest(model::recovery::after_a_partition());
+    check_rest(model::recovery::after_a_partition(6, 3));
 }

@@ -522,5 +522,5 @@ fn ticks_continue_after_the_accused_is_removed() {
 
 #[test]
 fn the_gossip_ends_after_missed_news() {
-    check_rest(model::recovery::after_missed_news());
+    check_rest(model::recovery::after_missed_news(6, 3));
 }

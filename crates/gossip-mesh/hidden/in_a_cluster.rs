@@ -2,8 +2,10 @@
 
 use std::cell::Cell;
 
-use testbed::{Check, Cluster, Traffic, World, check, check_eq, ms};
+use testbed::{Check, Cluster, Random, Traffic, World, check, check_eq, ms};
 
+use super::driver::{self, Rule};
+use super::model::recovery;
 use super::one_member::{hear, member_of, runs, runs_with_metadata, status, ticks_answered};
 use super::sent_actions::updates;
 use super::simulation::names::address;
@@ -36,10 +38,11 @@ fn run(scenario: &Scenario, name: &str, runs: u32) {
 
 #[test]
 fn a_change_soon_reaches_everybody() {
-    let scenario = scenarios::change_within(16, MAX_ROUNDS);
-    run(&scenario, "a_change_reaches_everybody", 2);
+    let scenario = scenarios::change_within(64, MAX_ROUNDS);
+    run(&scenario, "a_change_reaches_everybody", 1);
     new_metadata_survives_the_loss_of_its_announcement();
     model::news::news_is_spread_whatever_else_happens(&runs_with_metadata("metadata"));
+    driver::check(Rule::News, 0..19);
 }
 
 fn new_metadata_survives_the_loss_of_its_announcement() {
@@ -81,8 +84,7 @@ fn a_change_spreads_in_logarithmic_time() {
 
 #[test]
 fn every_crash_is_noticed() {
-    let scenario = scenarios::crashes(6, MAX_ROUNDS);
-    run(&scenario, "every_crash_is_noticed", 2);
+    driver::check(Rule::Crashes, 0..39);
 }
 
 #[test]
@@ -100,6 +102,7 @@ fn load_since(world: &World<Node>, before: Traffic, rounds: usize) -> f64 {
 fn the_load_of_a_member_does_not_depend_on_the_size() {
     the_average_load_is_small();
     model::load::no_call_is_a_broadcast(&runs("broadcasts"));
+    driver::check(Rule::Load, 0..6);
 }
 
 fn the_average_load_is_small() {
@@ -178,10 +181,18 @@ fn a_longer_suspicion_means_fewer_false_deaths() {
 
 #[test]
 fn a_cluster_recovers_once_the_faults_stop() {
-    check_progress(model::recovery::after_lost_requests_to_join());
-    check_progress(model::recovery::after_a_restart(address(3)));
-    check_progress(model::recovery::after_missed_news());
-    check_progress(model::recovery::after_a_partition());
+    let mut random = Random::of("a_cluster_recovers");
+    let mut draw = |first: u16, last: u16| first + random.below((last - first + 1).into()) as u16;
+    for size in [2, draw(3, 6), draw(10, 12)] {
+        check_progress(recovery::after_lost_requests_to_join(size));
+        check_progress(recovery::after_missed_news(size, draw(2, size)));
+        let restarted = draw(1, size);
+        check_progress(recovery::after_a_restart(size, address(restarted)));
+        check_progress(recovery::after_a_partition(size, 1));
+        if size > 3 {
+            check_progress(recovery::after_a_partition(size, draw(2, size - 2)));
+        }
+    }
 }
 
 #[test]
@@ -206,5 +217,5 @@ fn nobody_is_suspected_where_nothing_fails() {
 
 #[test]
 fn the_gossip_ends_after_members_have_joined() {
-    check_rest(model::recovery::after_lost_requests_to_join());
+    check_rest(recovery::after_lost_requests_to_join(6));
 }

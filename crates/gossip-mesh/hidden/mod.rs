@@ -10,6 +10,8 @@
 //!   files check each step, given what `past` remembers, and `transcript` prints a failed run.
 //! - `model` checks the essential rules in random runs and in a small cluster, without the
 //!   reference. It is shared with the public tests, in `public/model`.
+//! - `driver` plays the syllabus version's random histories of a cluster, with the settings in
+//!   `version`. Each rule's histories run in a test that already needs all that they call.
 //! - `history` checks the exact timing of suspicions and removals in one long run.
 //!
 //! In all messages `m3` is member 3, which listens at port 3, and `m3 Suspect@5` is the claim that
@@ -40,8 +42,17 @@ mod step_probes;
 mod step_records;
 mod suspicion;
 mod transcript;
+mod version;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    dead_code,
+    unused_imports,
+    reason = "the syllabus version uses this driver too, and more of it"
+)]
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 #[allow(
     clippy::duplicate_mod,
     reason = "each suite must also compile without the other"

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use testbed::check_eq;
 
 use super::calls::Topic;
+use super::driver::{self, Rule};
 use super::members::agree;
 use super::one_member::{
     alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, runs, status,
@@ -197,6 +198,8 @@ fn a_refutation_goes_on_spreading() {
         "A refutation is news, so it must be spread by gossip. Every member that heard the \
          suspicion needs to hear the refutation too. (1.8, 1.9)",
     );
+
+    driver::check(Rule::NoFalseDeath, 0..39);
 }
 
 #[test]

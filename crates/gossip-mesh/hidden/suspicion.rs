@@ -197,5 +197,8 @@ fn a_suspicion_grows_with_the_digits_of_the_size() {
 
 #[test]
 fn the_gossip_ends_after_a_return_at_another_address() {
-    check_rest(model::recovery::after_a_restart(([127, 0, 0, 2], 3).into()));
+    check_rest(model::recovery::after_a_restart(
+        6,
+        ([127, 0, 0, 2], 3).into(),
+    ));
 }

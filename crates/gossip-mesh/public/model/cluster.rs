@@ -16,9 +16,7 @@ const DELAY: u64 = 50;
 const MAX_IN_FLIGHT: usize = 2_000;
 
 /// Decides whether a message is lost, given the numbers of its sender and its receiver.
-pub type Loss = fn(u16, u16, &GossipMessage) -> bool;
-
-const NO_LOSS: Loss = |_, _, _| false;
+type Loss = Box<dyn Fn(u16, u16, &GossipMessage) -> bool>;
 
 pub struct Node {
     pub protocol: GossipProtocol,
@@ -39,7 +37,7 @@ pub struct Cluster {
     /// The simulated time, in milliseconds.
     now: u64,
     in_flight: Vec<Packet>,
-    loss: Loss,
+    loss: Option<Loss>,
 }
 
 impl Cluster {
@@ -50,7 +48,7 @@ impl Cluster {
             config,
             now: 0,
             in_flight: Vec::new(),
-            loss: NO_LOSS,
+            loss: None,
         };
         (1..=size).for_each(|n| cluster.start(n, address(n)));
         cluster
@@ -113,12 +111,16 @@ impl Cluster {
     }
 
     /// Runs this many rounds, in which the network loses the messages that `loss` selects.
-    pub fn run_with_loss(&mut self, rounds: usize, loss: Loss) {
-        self.loss = loss;
+    pub fn run_with_loss(
+        &mut self,
+        rounds: usize,
+        loss: impl Fn(u16, u16, &GossipMessage) -> bool + 'static,
+    ) {
+        self.loss = Some(Box::new(loss));
         for _ in 0..rounds {
             self.run_round();
         }
-        self.loss = NO_LOSS;
+        self.loss = None;
     }
 
     fn numbers(&self) -> RangeInclusive<u16> {
@@ -129,7 +131,9 @@ impl Cluster {
         for Packet { from, to, message } in std::mem::take(&mut self.in_flight) {
             let receiver = self.nodes.get(&to.port());
             let is_listening = receiver.is_some_and(|node| node.address == to);
-            if is_listening && !(self.loss)(from.port(), to.port(), &message) {
+            let loss = self.loss.as_ref();
+            let is_lost = loss.is_some_and(|loses| loses(from.port(), to.port(), &message));
+            if is_listening && !is_lost {
                 self.perform(to.port(), Event::Message(from, message));
             }
         }

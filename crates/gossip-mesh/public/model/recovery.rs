@@ -10,6 +10,7 @@ use super::names::{address, claim, id};
 use crate::MemberState::{Alive, Suspect};
 use crate::{GossipConfig, GossipMessage, Member};
 
+/// The size of the cluster, where a scenario does not take one.
 const SIZE: u16 = 6;
 /// Long enough for a rumour to end, and for a silent member to be declared dead.
 const FAULT_ROUNDS: usize = 40;
@@ -29,13 +30,13 @@ fn config() -> GossipConfig {
     }
 }
 
-pub fn after_lost_requests_to_join() -> Recovery {
-    let mut cluster = Cluster::of_strangers(SIZE, config());
-    for n in 2..=SIZE {
+pub fn after_lost_requests_to_join(size: u16) -> Recovery {
+    let mut cluster = Cluster::of_strangers(size, config());
+    for n in 2..=size {
         cluster.perform(n, Event::Bootstrap(1));
     }
     cluster.run_with_loss(FAULT_ROUNDS, |_, _, _| true);
-    let fault = "m2 to m6 tried to join through m1 while all messages were lost";
+    let fault = "all other members tried to join through m1 while all messages were lost";
     wait_until_all_are_alive(
         cluster,
         fault,
@@ -43,27 +44,32 @@ pub fn after_lost_requests_to_join() -> Recovery {
     )
 }
 
-pub fn after_a_partition() -> Recovery {
-    let mut cluster = Cluster::of(SIZE, config());
-    cluster.run_with_loss(FAULT_ROUNDS, |from, to, _| (from <= 3) != (to <= 3));
-    let fault = "m1 to m3 were cut off from m4 to m6";
+/// The members 1 to `last` are cut off from the others.
+pub fn after_a_partition(size: u16, last: u16) -> Recovery {
+    let mut cluster = Cluster::of(size, config());
+    cluster.run_with_loss(FAULT_ROUNDS, move |from, to, _| {
+        (from <= last) != (to <= last)
+    });
+    let fault = match last {
+        1 => "m1 was cut off from the rest".to_owned(),
+        _ => format!("m1 to m{last} were cut off from the rest"),
+    };
     wait_until_all_are_alive(
         cluster,
-        fault,
+        &fault,
         "Both sides must find each other again. (1.11)",
     )
 }
 
-/// m3 crashes, and restarts at `new_address`, whose port must be 3.
-pub fn after_a_restart(new_address: SocketAddr) -> Recovery {
-    let mut cluster = Cluster::of(SIZE, config());
-    cluster.run_with_loss(FAULT_ROUNDS, |from, to, _| from == 3 || to == 3);
-    cluster.start(3, new_address);
-    cluster.perform(3, Event::Bootstrap(1));
-    let fault = format!(
-        "m3 crashed at {} and restarted at {new_address}",
-        address(3)
-    );
+/// A member crashes, and restarts at `new_address`, whose port is its number.
+pub fn after_a_restart(size: u16, new_address: SocketAddr) -> Recovery {
+    let n = new_address.port();
+    let mut cluster = Cluster::of(size, config());
+    cluster.run_with_loss(FAULT_ROUNDS, move |from, to, _| from == n || to == n);
+    cluster.start(n, new_address);
+    cluster.perform(n, Event::Bootstrap(if n == 1 { 2 } else { 1 }));
+    let old_address = address(n);
+    let fault = format!("m{n} crashed at {old_address} and restarted at {new_address}");
     wait_until_all_are_alive(cluster, &fault, "A member may come back. (1.7, 1.8)")
 }
 
@@ -80,31 +86,32 @@ pub fn after_a_rumour() -> Recovery {
 pub fn after_an_accusation() -> Recovery {
     let event = "m1 heard `m1 Suspect@0`";
     wait_for_news_of_m1(
-        with_m1_accused(),
+        with_m1_accused(SIZE),
         event,
         "A refutation must reach every member. (1.8, 1.9)",
     )
 }
 
-pub fn after_missed_news() -> Recovery {
-    let mut cluster = with_m1_accused();
-    cluster.run_with_loss(FAULT_ROUNDS, |_, to, message| {
-        to == 3
+/// Member `n`, which is not m1, misses a refutation.
+pub fn after_missed_news(size: u16, n: u16) -> Recovery {
+    let mut cluster = with_m1_accused(size);
+    cluster.run_with_loss(FAULT_ROUNDS, move |_, to, message| {
+        to == n
             && matches!(
                 message,
                 GossipMessage::Gossip { .. } | GossipMessage::Sync { .. }
             )
     });
-    let fault = "m1 heard `m1 Suspect@0` while every Gossip and Sync to m3 was lost";
+    let fault = format!("m1 heard `m1 Suspect@0` while every Gossip and Sync to m{n} was lost");
     wait_for_news_of_m1(
         cluster,
-        fault,
+        &fault,
         "Comparing lists must bring the news that gossip has missed. (1.11)",
     )
 }
 
-fn with_m1_accused() -> Cluster {
-    let mut cluster = Cluster::of(SIZE, config());
+fn with_m1_accused(size: u16) -> Cluster {
+    let mut cluster = Cluster::of(size, config());
     cluster.perform(1, Event::gossip(vec![claim(1, Suspect, 0)]));
     cluster
 }
@@ -134,11 +141,12 @@ type IsRight = fn(&Member, SocketAddr) -> bool;
 
 /// Runs rounds until every member has a right record of every other one.
 fn wait(mut cluster: Cluster, after: &str, expected: &str, is_right: IsRight) -> Recovery {
+    let size = cluster.nodes.len();
     let mut rounds = 0;
     while let Some(wrong) = find_wrong_record(&cluster, is_right) {
         if rounds == MAX_ROUNDS {
             return Err(format!(
-                "In a cluster of {SIZE}, {after}. After {rounds} more rounds without faults, {wrong}, \
+                "In a cluster of {size}, {after}. After {rounds} more rounds without faults, {wrong}, \
                  expected {expected}"
             ));
         }
@@ -169,6 +177,7 @@ fn find_wrong_record(cluster: &Cluster, is_right: IsRight) -> Option<String> {
 /// Checks that the gossip ends once a cluster has recovered.
 pub fn comes_to_rest(recovery: Recovery) -> Result<(), String> {
     let mut cluster = recovery?;
+    let size = cluster.nodes.len();
     let mut last_update = String::new();
     let mut quiet_rounds = 0;
     for _ in 0..MAX_ROUNDS {
@@ -182,7 +191,7 @@ pub fn comes_to_rest(recovery: Recovery) -> Result<(), String> {
         }
     }
     Err(format!(
-        "{MAX_ROUNDS} rounds after the last change in a cluster of {SIZE}, ticks still send updates such as \
+        "{MAX_ROUNDS} rounds after the last change in a cluster of {size}, ticks still send updates such as \
          `{last_update}`, expected none. A claim that changes nothing is not passed on (1.7), a member does \
          not refute its own Alive (1.8), and each update is forgotten in the end (1.9). (1.12)"
     ))

@@ -4,5 +4,5 @@
 #[path = "../public/mod.rs"]
 mod public;
 
-mod more_histories;
+mod histories;
 mod rules;

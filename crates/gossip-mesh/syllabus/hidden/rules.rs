@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use testbed::{check, check_eq};
 
-use super::public::cluster::{Cluster, REAL_TIME};
+use super::public::driver::{Cluster, REAL_TIME};
 use super::public::{
     address, config, gossip, guarantees, id, listed, node1, role, sent, sync, updates,
 };

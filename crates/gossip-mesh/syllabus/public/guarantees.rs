@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::cluster::Cluster;
+use super::driver::Cluster;
 use super::{address, config, gossip, id, listed, node1, role, sent, updates};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 

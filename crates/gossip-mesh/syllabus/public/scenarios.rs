@@ -1,6 +1,6 @@
 //! The six scenarios that the syllabus prints, followed by the first tests of the essential rules.
 
-use super::cluster::{Cluster, REAL_TIME};
+use super::driver::{Cluster, REAL_TIME};
 use super::{address, config, gossip, id, listed, node1, role, sent, sync, updates};
 use crate::GossipMessage::{Ping, SyncRequest};
 use crate::GossipProtocol;

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use super::monitor::{Call, Monitor};
+use super::super::version::{FORBIDS_FLOODS, LOAD};
+use super::members::{Claim, Names, address, number_at};
+use super::rules::{Call, Monitor, Received};
 use super::trace::Timer;
-use super::{Names, address, listed, number_at};
 use crate::GossipAction::{self, MembershipChange, ScheduleTimer, Send};
 use crate::{GossipConfig, GossipMessage, GossipProtocol, MemberId, MemberState};
 
@@ -28,16 +29,22 @@ pub(crate) struct Cluster {
     pub timer_delay: Duration,
     pub names: Names,
     /// Checks every call of a random history.
-    pub monitor: Option<Monitor>,
+    pub(super) monitor: Option<Monitor>,
     /// The member, the old state and the new state of each `MembershipChange`, unless there is a
     /// `monitor`.
     pub reported_changes: Vec<(MemberId, MemberState, MemberState)>,
     pub rounds: u32,
+    /// How many calls have been made on members.
+    pub calls: u64,
+    /// Whether the members have answered each other without end. No more time passes after that.
+    pub is_flooded: bool,
     config: GossipConfig,
     now: Duration,
+    /// When the current round ends, if it has been interrupted.
+    round_end: Option<Duration>,
     /// Each timer with its owner, by its time and its place in the order of scheduling.
     timers: BTreeMap<(Duration, u64), (u16, Timer)>,
-    timers_scheduled: u64,
+    pub timers_scheduled: u64,
     in_flight: VecDeque<Packet>,
     messages_this_round: usize,
 }
@@ -60,7 +67,8 @@ impl Cluster {
     pub fn new(size: u16, config: GossipConfig) -> Self {
         let mut cluster = Self::empty(config);
         cluster.found(size);
-        listed(&cluster.nodes[&1], size).expect("node1 must add the members that a Sync lists");
+        let entry = cluster.entry(1, size);
+        entry.expect("node1 must add the members that a Sync lists");
         cluster
     }
 
@@ -102,8 +110,9 @@ impl Cluster {
     }
 
     fn receive(&mut self, from: u16, to: u16, message: GossipMessage) {
-        let copy = message.clone();
-        self.apply(to, Some((from, &copy)), |node| {
+        let is_watched = self.monitor.is_some();
+        let received = is_watched.then(|| Received::new(from, &message, self.names));
+        self.apply(to, received, |node| {
             node.handle_message(address(from), message)
         });
     }
@@ -111,12 +120,13 @@ impl Cluster {
     fn apply(
         &mut self,
         n: u16,
-        received: Option<(u16, &GossipMessage)>,
+        received: Option<Received>,
         call: impl FnOnce(&mut GossipProtocol) -> Vec<GossipAction>,
     ) {
         let Some(actions) = self.nodes.get_mut(&n).map(call) else {
             return;
         };
+        self.calls += 1;
         if let Some(monitor) = &mut self.monitor {
             let call = Call {
                 member: n,
@@ -164,10 +174,16 @@ impl Cluster {
             }
         } else if self.nodes.contains_key(&to) {
             self.messages_this_round += 1;
-            assert!(
-                self.messages_this_round < MAX_MESSAGES_PER_ROUND,
-                "the members answer each other without end, most recently with {message:?}"
-            );
+            if self.messages_this_round >= MAX_MESSAGES_PER_ROUND {
+                if FORBIDS_FLOODS {
+                    panic!(
+                        "the members answer each other without end, most recently with \
+                         {message:?} ({LOAD})"
+                    );
+                }
+                self.is_flooded = true;
+                return;
+            }
             self.in_flight.push_back(Packet {
                 arrival: self.now + self.latency,
                 from,
@@ -185,32 +201,83 @@ impl Cluster {
         })
     }
 
-    /// Calls `tick` on every member, and lets one `probe_interval` pass.
+    pub fn run(&mut self, rounds: u32) {
+        self.run_until(rounds, |_| false);
+    }
+
+    /// Calls `tick` on every member, and lets one `probe_interval` pass. If a round has been
+    /// interrupted, this only finishes it.
     pub fn run_round(&mut self) {
+        self.run_round_until(None);
+    }
+
+    /// Returns the number of the longest timer that member `n` has set, among all timers that were
+    /// scheduled after the first `skipped` ones.
+    pub fn longest_timer(&self, n: u16, skipped: u64) -> Option<u64> {
+        let mut timers = self.timers.iter().rev();
+        let found = timers.find(|((_, number), (owner, _))| *owner == n && *number > skipped);
+        found.map(|((_, number), _)| *number)
+    }
+
+    /// Works like `run_round`, but stops just before the `timer` with this number fires. Returns
+    /// whether it has stopped there.
+    pub fn run_round_until(&mut self, timer: Option<u64>) -> bool {
+        // Stopping at a breach keeps the history short, and its shrinking fast.
+        if self.has_ended() {
+            return false;
+        }
+        let end = self.round_end.take().unwrap_or_else(|| self.begin_round());
+        loop {
+            let next_timer = self.timers.first_key_value().map(|(key, _)| *key);
+            let timer_due = next_timer.map_or(Duration::MAX, |(due, _)| due);
+            let arrival = self
+                .in_flight
+                .front()
+                .map_or(Duration::MAX, |it| it.arrival);
+            let next = timer_due.min(arrival);
+            if next > end {
+                self.advance_to(end);
+                return false;
+            }
+
+            self.advance_to(next);
+            if arrival == next {
+                self.deliver_arrived();
+            } else if next_timer.map(|(_, number)| number) == timer {
+                self.round_end = Some(end);
+                return true;
+            } else {
+                self.fire_next_timer();
+            }
+        }
+    }
+
+    /// Returns whether a history has broken its rule, or cannot be judged any more.
+    pub fn has_ended(&self) -> bool {
+        self.is_flooded || self.monitor.as_ref().is_some_and(|it| it.breach.is_some())
+    }
+
+    /// Calls `tick` on every member, and returns when this round ends.
+    fn begin_round(&mut self) -> Duration {
         self.rounds += 1;
         self.messages_this_round = 0;
         for n in self.running() {
             self.call(n, GossipProtocol::tick);
         }
-        let end = self.now + Duration::from_millis(self.config.probe_interval);
-        loop {
-            let next_timer = self.timers.keys().next().map(|(due, _)| *due);
-            let next_arrival = self.in_flight.front().map(|packet| packet.arrival);
-            let next = next_timer.into_iter().chain(next_arrival).min();
-            let Some(next) = next.filter(|next| *next <= end) else {
-                return self.advance_to(end);
-            };
-            self.advance_to(next);
-            if next_arrival == Some(next) {
-                self.deliver_arrived();
-            } else {
-                let (_, (owner, timer)) = self.timers.pop_first().unwrap();
-                if let Some(monitor) = &mut self.monitor {
-                    monitor.note_timer(owner, self.now, timer.clone());
-                }
-                self.call(owner, |node| node.handle_timer(&timer.name));
-            }
+        self.now + Duration::from_millis(self.config.probe_interval)
+    }
+
+    fn fire_next_timer(&mut self) {
+        let Some((_, (owner, timer))) = self.timers.pop_first() else {
+            return;
+        };
+        let name = timer.name.clone();
+        if let Some(monitor) = &mut self.monitor
+            && self.nodes.contains_key(&owner)
+        {
+            monitor.note_timer(owner, self.now, timer);
         }
+        self.call(owner, |node| node.handle_timer(&name));
     }
 
     fn advance_to(&mut self, time: Duration) {
@@ -225,7 +292,7 @@ impl Cluster {
     }
 
     /// Returns the state and the incarnation with which the running `observer` lists member `n`.
-    pub fn entry(&self, observer: u16, n: u16) -> Option<(MemberState, u64)> {
+    pub fn entry(&self, observer: u16, n: u16) -> Option<Claim> {
         let id = self.names.id(n);
         let members = self.nodes.get(&observer)?.all_members();
         let member = members.into_iter().find(|member| member.id == id)?;

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Duration;
 
-use super::driver::Rule;
+use super::super::version::{LOAD, PRECEDENCE, PROBES, SUSPICION, min_suspicion};
+use super::members::{Claim, Names, is_live, number_at, sent};
+use super::steps::Rule;
 use super::trace::{Event, Probe, Timer, Trace};
-use super::{Names, number_at, sent, updates};
 use crate::GossipAction::{self, MembershipChange};
-use crate::GossipMessage::{self, Ack, Gossip, Ping, Sync};
+use crate::GossipMessage::{self, Ack, Gossip, Sync};
 use crate::MemberState::{self, Alive, Dead, Left, Suspect};
 use crate::{GossipConfig, GossipProtocol, MemberId};
 
@@ -17,15 +18,39 @@ const ROUNDS_AFTER_LOSS: u32 = 50;
 const TOO_MANY_RECEIVERS: usize = 100;
 
 /// A call on a member that has just returned.
-pub(crate) struct Call<'a> {
+pub(super) struct Call<'a> {
     pub member: u16,
     pub now: Duration,
-    /// The sender and the message, if the call was `handle_message`.
-    pub received: Option<(u16, &'a GossipMessage)>,
+    /// The message, if the call was `handle_message`.
+    pub received: Option<Received>,
     pub actions: &'a [GossipAction],
 }
 
-type Claim = (MemberState, u64);
+/// What the checks need to know of a message that a member has consumed.
+pub(super) struct Received {
+    from: u16,
+    is_gossip: bool,
+    probe: Option<Probe>,
+    /// Each claim with the member that it is about.
+    claims: Vec<(u16, Claim)>,
+}
+
+impl Received {
+    pub fn new(from: u16, message: &GossipMessage, names: Names) -> Self {
+        let mut claims = Vec::new();
+        for_each_claim(message, |id, claim| {
+            if let Some(n) = names.number(id) {
+                claims.push((n, claim));
+            }
+        });
+        Self {
+            from,
+            is_gossip: matches!(message, Gossip { .. }),
+            probe: Probe::of(message, names),
+            claims,
+        }
+    }
+}
 
 /// What one member lists about another.
 #[derive(Clone, Copy)]
@@ -35,9 +60,11 @@ struct Entry {
     since: Duration,
     /// The incarnation of the `Dead` claim that led to this state, if one did.
     died_at: Option<u64>,
+    /// The number of the last call after which the member listed this entry.
+    last_seen: u64,
 }
 
-pub(crate) struct Monitor {
+pub(super) struct Monitor {
     /// The first breach of the `rule`. Breaches of other rules are left to their own tests.
     pub breach: Option<String>,
     /// For each member, the incarnation of a suspicion that it has heard but not yet refuted.
@@ -47,7 +74,9 @@ pub(crate) struct Monitor {
     rule: Rule,
     config: GossipConfig,
     names: Names,
-    lists: BTreeMap<u16, BTreeMap<u16, Entry>>,
+    /// The list of each member, indexed by the other members' numbers.
+    lists: BTreeMap<u16, Vec<Option<Entry>>>,
+    calls: u64,
     /// When a message between two members was last lost or ignored, in either direction.
     losses: BTreeMap<(u16, u16), Duration>,
     trace: Trace,
@@ -63,6 +92,7 @@ impl Monitor {
             config,
             names,
             lists: BTreeMap::new(),
+            calls: 0,
             losses: BTreeMap::new(),
             trace: Trace::default(),
         }
@@ -77,7 +107,7 @@ impl Monitor {
         self.trace.record(owner, now, Event::Fires(timer));
     }
 
-    /// Lists what the `member` did last, and how its entry for the `subject` has changed.
+    /// Lists what the `member` did last, and what it has learned about the `subject`.
     pub fn describe_latest(&self, member: u16, subject: u16) -> String {
         self.trace.describe(member, subject, self.names)
     }
@@ -88,62 +118,109 @@ impl Monitor {
         if self.rule == Rule::Load {
             return self.check_load(call);
         }
-        let claims = call.received.map(|(_, message)| claims_in(message));
-        let claims = claims.unwrap_or_default();
-        let mut before = self.lists.remove(&call.member).unwrap_or_default();
-        self.note_ignored_ping(call, &before);
-        self.note_refutations(call);
+        self.calls += 1;
+        let mut list = self.lists.remove(&call.member).unwrap_or_default();
+        self.note_ignored_ping(call, &list);
         self.note_probes(call);
+        if self.rule == Rule::NoFalseDeath {
+            self.note_refutations(call);
+        }
 
-        let mut after = BTreeMap::new();
+        let claims = call.received.as_ref().map_or(&[][..], |it| &it.claims);
+        let mut dead = Vec::new();
         for member in nodes[&call.member].all_members() {
-            let Some(n) = self.names.number(&member.id).filter(|n| *n != call.member) else {
-                continue;
+            let n = match self.names.number(&member.id) {
+                Some(n) if n != call.member => n,
+                _ => continue,
             };
-            let about = claims.iter().filter(|(id, _)| **id == member.id);
-            let heard: Vec<Claim> = about.map(|(_, claim)| *claim).collect();
+            let index = usize::from(n);
+            if list.len() <= index {
+                list.resize(index + 1, None);
+            }
+            let mut heard = Vec::new();
+            for &(about, claim) in claims {
+                if about == n {
+                    heard.push(claim);
+                }
+            }
+
+            // Most calls concern few entries, and the others need no check.
             let claim = (member.state, member.incarnation);
-            let old = before.remove(&n);
-            if old.is_none_or(|old| old.claim != claim) {
-                self.trace
-                    .record(call.member, call.now, Event::Lists { n, claim });
+            match &mut list[index] {
+                Some(entry) if entry.claim == claim && heard.is_empty() => {
+                    entry.last_seen = self.calls;
+                }
+                slot => *slot = Some(self.check_entry(call, n, *slot, &heard, claim, nodes)),
             }
-            if let Some(old) = old {
-                // A message may be taken as a sign of life, or be ignored if its sender is dead.
-                if let (Some((from, _)), &[heard]) = (call.received, heard.as_slice())
-                    && from != n
-                    && nodes.contains_key(&from)
-                {
-                    self.check_precedence(call, n, old, heard, claim);
-                }
-                if nodes.contains_key(&n) {
-                    self.check_accusation(call, n, old, &heard, member.state);
-                }
-            } else if let &[(Alive, incarnation)] = heard.as_slice()
-                && claim.1 < incarnation
+            if member.state == Dead {
+                dead.push(n);
+            }
+        }
+
+        for (n, slot) in (0..).zip(&mut list) {
+            if let Some(entry) = *slot
+                && entry.last_seen != self.calls
             {
-                let breach = format!(
-                    "first heard of {} as Alive@{incarnation}, but lists the incarnation {}, so \
-                     older claims would count (1.5)",
-                    member.id.0, claim.1
-                );
-                self.report(Rule::Incarnations, call, None, breach);
+                *slot = None;
+                self.check_removal(call, n, entry.claim.0);
             }
-            let entry = match old {
-                Some(old) if old.claim.0 == member.state => Entry { claim, ..old },
-                _ => Entry {
-                    claim,
-                    since: call.now,
-                    died_at: heard.iter().filter(|it| it.0 == Dead).map(|it| it.1).min(),
-                },
-            };
-            after.insert(n, entry);
         }
-        for (n, removed) in before {
-            self.check_removal(call, n, removed.claim.0);
+        for n in dead {
+            nodes.remove(&n);
         }
-        nodes.retain(|n, _| after.get(n).is_none_or(|entry| entry.claim.0 != Dead));
-        self.lists.insert(call.member, after);
+        self.lists.insert(call.member, list);
+    }
+
+    /// Checks that the caller may list the `claim` about member `n`, and returns its new entry.
+    fn check_entry(
+        &mut self,
+        call: &Call<'_>,
+        n: u16,
+        old: Option<Entry>,
+        heard: &[Claim],
+        claim: Claim,
+        nodes: &BTreeMap<u16, GossipProtocol>,
+    ) -> Entry {
+        if old.is_none_or(|old| old.claim != claim) {
+            self.trace
+                .record(call.member, call.now, Event::Lists { n, claim });
+        }
+        if let Some(old) = old {
+            // A message may be taken as a sign of life, or be ignored if its sender is dead.
+            if let (Some(received), &[heard]) = (&call.received, heard)
+                && received.from != n
+                && nodes.contains_key(&received.from)
+            {
+                self.check_precedence(call, n, old, heard, claim);
+            }
+            if nodes.contains_key(&n) {
+                self.check_accusation(call, n, old, heard, claim.0);
+            }
+        } else if let &[(Alive, incarnation)] = heard
+            && claim.1 < incarnation
+        {
+            let breach = format!(
+                "first heard of {} as Alive@{incarnation}, but lists the incarnation {}, so older \
+                 claims would count ({PRECEDENCE})",
+                self.names.id(n).0,
+                claim.1
+            );
+            self.report(Rule::Incarnations, call, None, breach);
+        }
+
+        let (since, died_at) = match old {
+            Some(old) if old.claim.0 == claim.0 => (old.since, old.died_at),
+            _ => {
+                let deaths = heard.iter().filter(|it| it.0 == Dead);
+                (call.now, deaths.map(|it| it.1).min())
+            }
+        };
+        Entry {
+            claim,
+            since,
+            died_at,
+            last_seen: self.calls,
+        }
     }
 
     /// If the `breach` is a verdict about the member `n`, the report shows what led to it.
@@ -157,8 +234,11 @@ impl Monitor {
     }
 
     fn note_probes(&mut self, call: &Call<'_>) {
-        if let Some((from, message)) = call.received
-            && let Some(probe) = Probe::of(message, self.names)
+        if let Some(Received {
+            from,
+            probe: Some(probe),
+            ..
+        }) = call.received
         {
             self.trace
                 .record(call.member, call.now, Event::Gets { from, probe });
@@ -172,9 +252,10 @@ impl Monitor {
     }
 
     /// A member need not answer one that it does not know, or that it considers gone.
-    fn note_ignored_ping(&mut self, call: &Call<'_>, list: &BTreeMap<u16, Entry>) {
-        if let Some((from, Ping { .. })) = call.received
-            && !list.get(&from).is_some_and(|it| is_live(it.claim.0))
+    fn note_ignored_ping(&mut self, call: &Call<'_>, list: &[Option<Entry>]) {
+        if let Some(Received { from, probe, .. }) = call.received
+            && let Some(Probe::Ping { .. }) = probe
+            && !matches!(list.get(usize::from(from)), Some(Some(it)) if is_live(it.claim.0))
             && !sent(call.actions).any(|(_, message)| matches!(message, Ack { .. }))
         {
             self.note_loss(from, call.member, call.now);
@@ -182,23 +263,38 @@ impl Monitor {
     }
 
     fn note_refutations(&mut self, call: &Call<'_>) {
-        let own_id = self.names.id(call.member);
-        let reached = self.incarnations.entry(call.member).or_default();
-        for update in call.received.map_or(&[][..], |(_, it)| updates(it)) {
-            if update.id == own_id && update.state == Suspect && update.incarnation >= *reached {
-                self.unrefuted.insert(call.member, update.incarnation);
+        let member = call.member;
+        let reached = self.incarnations.entry(member).or_default();
+        if let Some(Received {
+            from,
+            is_gossip: true,
+            ref claims,
+            ..
+        }) = call.received
+        {
+            for &(n, (state, incarnation)) in claims {
+                if n == member && state == Suspect && incarnation >= *reached {
+                    self.unrefuted.insert(member, incarnation);
+                    let event = Event::IsAccused { from, incarnation };
+                    self.trace.record(member, call.now, event);
+                }
             }
         }
-        let claims = sent(call.actions).flat_map(|(_, message)| claims_in(message));
-        for (_, (_, incarnation)) in claims.filter(|(id, it)| **id == own_id && it.0 == Alive) {
-            *reached = incarnation.max(*reached);
-            if self.unrefuted.get(&call.member) < Some(&incarnation) {
-                self.unrefuted.remove(&call.member);
-            }
+
+        let own_id = self.names.id(member);
+        for (_, message) in sent(call.actions) {
+            for_each_claim(message, |id, (state, incarnation)| {
+                if state == Alive && *id == own_id {
+                    *reached = incarnation.max(*reached);
+                    if self.unrefuted.get(&member) < Some(&incarnation) {
+                        self.unrefuted.remove(&member);
+                    }
+                }
+            });
         }
     }
 
-    /// Section 1.5.
+    /// Checks the `actual` entry for member `n`, after one claim about it was `heard`.
     fn check_precedence(
         &mut self,
         call: &Call<'_>,
@@ -207,7 +303,7 @@ impl Monitor {
         heard: Claim,
         actual: Claim,
     ) {
-        let is_gossip = matches!(call.received, Some((_, Gossip { .. })));
+        let is_gossip = call.received.as_ref().is_some_and(|it| it.is_gossip);
         let incarnation = old.died_at.unwrap_or(old.claim.1);
         let expected = match (old.claim.0, heard.0) {
             (Alive | Suspect, Alive | Suspect) if heard.1 > old.claim.1 => heard,
@@ -224,7 +320,7 @@ impl Monitor {
                 [old.claim, heard, actual, expected].map(|it| format!("{:?}@{}", it.0, it.1));
             let breach = format!(
                 "listed {id} as {old}, and heard {heard} in a {kind}. It must now list \
-                 {expected}, but lists {actual} (1.5)"
+                 {expected}, but lists {actual} ({PRECEDENCE})"
             );
             self.report(Rule::Incarnations, call, None, breach);
         }
@@ -240,26 +336,29 @@ impl Monitor {
         new: MemberState,
     ) {
         let has_heard = |state| heard.iter().any(|claim| claim.0 == state);
-        let timeout = self.config.probe_timeout;
+        let min_wait = min_suspicion(self.config.probe_timeout);
         let memory = Duration::from_millis(self.config.probe_interval) * ROUNDS_AFTER_LOSS;
         let breach = match (old.claim.0, new) {
             _ if has_heard(new) || has_heard(Dead) => return,
             (Alive, Suspect) => match self.losses.get(&(call.member, n)) {
                 Some(loss) if call.now - *loss < memory => return,
-                _ => "Suspect, though it is running and no message to or from it was lost or \
-                      late (1.3)"
-                    .to_owned(),
+                _ => format!(
+                    "Suspect, though it is running and no message to or from it was lost or late \
+                     ({PROBES})"
+                ),
             },
-            (Alive, Dead) => "Dead, though it is running and was not a suspect (1.4)".to_owned(),
+            (Alive, Dead) => {
+                format!("Dead, though it is running and was not a suspect ({SUSPICION})")
+            }
             (Suspect, Dead) => {
                 let waited = (call.now - old.since).as_millis();
                 let is_hasty = self.config.suspicion_multiplier < 5;
-                if is_hasty || waited >= u128::from(timeout) {
+                if is_hasty || waited >= u128::from(min_wait) {
                     return;
                 }
                 format!(
-                    "Dead after a suspicion of {waited} ms, but a suspect must get at least the \
-                     probe_timeout of {timeout} ms to refute it (1.4)"
+                    "Dead after a suspicion of {waited} ms, but a suspect must get at least \
+                     {min_wait} ms to refute it ({SUSPICION})"
                 )
             }
             _ => return,
@@ -268,7 +367,7 @@ impl Monitor {
         self.report(Rule::NoFalseDeath, call, Some(n), breach);
     }
 
-    /// Section 1.4.
+    /// Checks that no timer removes a live member.
     fn check_removal(&mut self, call: &Call<'_>, n: u16, state: MemberState) {
         let id = self.names.id(n);
         let is_declared = call.actions.iter().any(|action| {
@@ -276,14 +375,14 @@ impl Monitor {
         });
         if call.received.is_none() && is_live(state) && !is_declared {
             let breach = format!(
-                "removed {}, which it listed as {state:?}, without declaring it Dead (1.4)",
+                "removed {}, which it listed as {state:?}, without declaring it Dead ({SUSPICION})",
                 id.0
             );
             self.report(Rule::Crashes, call, Some(n), breach);
         }
     }
 
-    /// Section 1.7. It is not essential how widely a member sends news about itself.
+    /// It is not essential how widely a member sends news about itself.
     fn check_load(&mut self, call: &Call<'_>) {
         let own_id = self.names.id(call.member);
         let mut receivers: HashMap<Option<&MemberId>, BTreeSet<u16>> = HashMap::new();
@@ -303,25 +402,24 @@ impl Monitor {
         let widest = receivers.iter().max_by_key(|(_, to)| to.len());
         if let Some((subject, to)) = widest.filter(|(_, to)| to.len() >= TOO_MANY_RECEIVERS) {
             let what = subject.map_or("probes or requests", |_| "the same news");
-            let breach = format!("sent {what} to {} members in one call (1.7)", to.len());
+            let breach = format!("sent {what} to {} members in one call ({LOAD})", to.len());
             self.report(Rule::Load, call, None, breach);
         }
     }
 }
 
-pub(crate) fn is_live(state: MemberState) -> bool {
-    matches!(state, Alive | Suspect)
-}
-
-fn claims_in(message: &GossipMessage) -> Vec<(&MemberId, Claim)> {
-    if let Sync { members } = message {
-        let claims = members
-            .iter()
-            .map(|it| (&it.id, (it.state, it.incarnation)));
-        return claims.collect();
+fn for_each_claim(message: &GossipMessage, mut visit: impl FnMut(&MemberId, Claim)) {
+    match message {
+        Gossip { updates } => {
+            for update in updates {
+                visit(&update.id, (update.state, update.incarnation));
+            }
+        }
+        Sync { members } => {
+            for member in members {
+                visit(&member.id, (member.state, member.incarnation));
+            }
+        }
+        _ => {}
     }
-    let updates = updates(message).iter();
-    updates
-        .map(|it| (&it.id, (it.state, it.incarnation)))
-        .collect()
 }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use super::super::version::{JOINING, NEWS, REFUTATION, SUSPICION, metadata};
 use super::cluster::Cluster;
-use super::driver::History;
-use super::monitor::is_live;
-use super::{address, sent, updates};
+use super::history::History;
+use super::members::{address, is_live, sent, updates};
 use crate::GossipMessage::{Ack, Ping};
 use crate::MemberState::{self, Alive, Dead, Suspect};
 use crate::MemberUpdate;
@@ -15,14 +15,13 @@ const ATTEMPTS: u32 = 12;
 /// How many rounds a member may take to send news that waits behind other news.
 const PATIENCE: u32 = 1000;
 
-/// Section 1.4. A crashed member must reach the `verdict`, which is as much as simulated time can
-/// show. The scenario `a_crashed_member_is_declared_dead` checks the rest in real time.
+/// A crashed member must reach the `verdict`, which is as much as simulated time can show. The
+/// scenario `a_crashed_member_is_declared_dead` checks the rest in real time.
 pub(super) fn crashes_are_noticed(
     history: &mut History<'_>,
     verdict: MemberState,
 ) -> Result<(), String> {
-    // The history's own crashes may have been noticed long ago, so one more follows it.
-    history.crash_youngest();
+    history.end_faults();
     let running = history.cluster.running();
     let stopped = (1..=history.newest).filter(|n| !running.contains(n));
     let mut unnoticed: Vec<(u16, u16)> = stopped
@@ -40,7 +39,7 @@ pub(super) fn crashes_are_noticed(
             }
             None => false,
         });
-        if unnoticed.is_empty() {
+        if unnoticed.is_empty() || history.cluster.has_ended() {
             return Ok(());
         }
         if history.settings.has_steady_news {
@@ -55,33 +54,37 @@ pub(super) fn crashes_are_noticed(
     let [observer, crashed] = [observer, n].map(|n| history.name(n));
     Err(format!(
         "{crashed} has stopped, but {observer} has not declared it Dead after {rounds} rounds \
-         (1.4){latest}"
+         ({SUSPICION}){latest}"
     ))
 }
 
-/// Section 1.5.
+/// Each member that has heard of a suspicion must refute it.
 pub(super) fn suspicions_are_refuted(history: &mut History<'_>) -> Result<(), String> {
     let unrefuted = |cluster: &Cluster| {
         let mut suspects = cluster.monitor.iter().flat_map(|it| &it.unrefuted);
         let suspect = suspects.find(|(n, _)| cluster.nodes.contains_key(n));
         suspect.map(|(n, incarnation)| (*n, *incarnation))
     };
-    history.cluster.run_until(10, |_| false);
+    history.end_faults();
+    history.cluster.run(10);
     history
         .cluster
         .run_until(PATIENCE, |it| unrefuted(it).is_none());
-    match unrefuted(&history.cluster) {
-        None => Ok(()),
-        Some((n, incarnation)) => Err(format!(
-            "{} heard that it is Suspect@{incarnation}, but never said that it is Alive at a \
-             greater incarnation (1.5)",
-            history.name(n)
-        )),
-    }
+    let Some((n, incarnation)) = unrefuted(&history.cluster) else {
+        return Ok(());
+    };
+    let latest = history.monitor().describe_latest(n, n);
+    Err(format!(
+        "{} heard that it is Suspect@{incarnation}, but never said that it is Alive at a greater \
+         incarnation ({REFUTATION}){latest}",
+        history.name(n)
+    ))
 }
 
-/// Sections 1.2 and 1.7.
+/// New metadata, newcomers and the claims that a member hears must all reach the others.
 pub(super) fn news_spreads(history: &mut History<'_>) -> Result<(), String> {
+    history.end_faults();
+
     // Gossip should not be wasted on members whose crash has not been noticed yet.
     let running = history.cluster.running();
     history.note("each member hears that those that have stopped are Dead".to_owned());
@@ -93,7 +96,7 @@ pub(super) fn news_spreads(history: &mut History<'_>) -> Result<(), String> {
             }
         }
     }
-    history.cluster.run_until(5, |_| false);
+    history.cluster.run(5);
 
     // A fault may have kept a newcomer out, so only members that all know each other take part.
     let mut group: Vec<u16> = Vec::new();
@@ -118,14 +121,14 @@ fn know_each_other(cluster: &Cluster, one: u16, other: u16) -> bool {
 }
 
 /// Repeats an `attempt` of the `origin` until it `has_reached` each other member of the `group`.
-/// Returns the name of one that it never did.
+/// Returns one that it never did.
 fn find_unreached(
     history: &mut History<'_>,
     origin: u16,
     group: &[u16],
     attempt: impl Fn(&mut History<'_>),
     has_reached: impl Fn(&Cluster, u16) -> bool,
-) -> Option<String> {
+) -> Option<u16> {
     let mut unreached: BTreeSet<u16> = group.iter().copied().filter(|n| *n != origin).collect();
     for count in 1..=ATTEMPTS {
         attempt(history);
@@ -138,30 +141,27 @@ fn find_unreached(
             }
         }
     }
-    unreached.first().map(|n| history.name(*n))
+    unreached.first().copied()
 }
 
 fn metadata_spreads(history: &mut History<'_>, origin: u16, group: &[u16]) -> Result<(), String> {
     let id = history.settings.names.id(origin);
     let last_old_role = history.roles_set;
     let has_new_role = |cluster: &Cluster, n| {
-        let metadata = cluster.nodes[&n].get_metadata(&id);
-        let role = metadata.and_then(|it| it.get("role")?.parse::<u32>().ok());
+        let known = metadata(&cluster.nodes[&n], &id);
+        let role = known.and_then(|it| it.get("role")?.parse::<u32>().ok());
         role > Some(last_old_role)
     };
-    match find_unreached(
-        history,
-        origin,
-        group,
-        |it| it.set_role(origin),
-        has_new_role,
-    ) {
-        None => Ok(()),
-        Some(member) => Err(format!(
-            "none of the last {ATTEMPTS} changes of {}'s metadata has reached {member} (1.7)",
-            id.0
-        )),
-    }
+    let set_role = |it: &mut History<'_>| it.set_role(origin);
+    let Some(member) = find_unreached(history, origin, group, set_role, has_new_role) else {
+        return Ok(());
+    };
+    let latest = history.monitor().describe_latest(member, origin);
+    Err(format!(
+        "none of the last {ATTEMPTS} changes of {}'s metadata has reached {} ({NEWS}){latest}",
+        id.0,
+        history.name(member)
+    ))
 }
 
 fn newcomers_join(history: &mut History<'_>, seed: u16, group: &[u16]) -> Result<(), String> {
@@ -170,13 +170,17 @@ fn newcomers_join(history: &mut History<'_>, seed: u16, group: &[u16]) -> Result
         let mut newcomers = cluster.nodes.range(first..);
         newcomers.any(|(newcomer, _)| know_each_other(cluster, *newcomer, n))
     };
-    match find_unreached(history, seed, group, |it| it.join(seed), knows_a_newcomer) {
-        None => Ok(()),
-        Some(member) => Err(format!(
-            "{member} and a newcomer must list each other as Alive, but that holds for none of \
-             the last {ATTEMPTS} newcomers (1.2)"
-        )),
-    }
+    let join = |it: &mut History<'_>| it.join(seed);
+    let Some(member) = find_unreached(history, seed, group, join, knows_a_newcomer) else {
+        return Ok(());
+    };
+    let newest = history.newest;
+    let latest = history.monitor().describe_latest(newest, member);
+    Err(format!(
+        "{} and a newcomer must list each other as Alive, but that holds for none of the last \
+         {ATTEMPTS} newcomers ({JOINING}){latest}",
+        history.name(member)
+    ))
 }
 
 /// Takes the `member` out of the cluster, and answers its probes in the name of the others. It
@@ -228,7 +232,8 @@ fn news_is_passed_on(history: &mut History<'_>, member: u16) -> Result<(), Strin
         });
         if !is_passed_on {
             return Err(format!(
-                "{name} heard that {news}, but has not gossiped that after {PATIENCE} ticks (1.7)"
+                "{name} heard that {news}, but has not gossiped that after {PATIENCE} ticks \
+                 ({NEWS})"
             ));
         }
     }

@@ -1,195 +1,24 @@
-//! Plays random histories of a cluster. The `monitor` checks each call, and once the faults have
-//! stopped, `recovery` requires the members to finish their job.
+//! Takes the steps of a history on a cluster, and writes them into the run's log.
 
-use std::cell::Cell;
-use std::time::Duration;
-
-use test_kit::{Run, for_histories};
+use test_kit::Run;
 
 use super::cluster::Cluster;
-use super::monitor::Monitor;
-use super::{Names, config, recovery};
+use super::rules::Monitor;
+use super::steps::{Rule, Settings, Step};
+use crate::GossipMessage;
 use crate::MemberState::{self, Alive, Dead, Left, Suspect};
-use crate::{GossipConfig, GossipMessage};
 
 /// The members of a history have the numbers 1 to `MAX_MEMBERS`.
 const MAX_MEMBERS: u16 = 16;
 const MAX_RUNNING: usize = 8;
 /// A history lets no more time pass after this many rounds.
 const MAX_ROUNDS: u32 = 800;
-/// Shrinking stops after this many rounds.
-const SHRINKING_ROUNDS: u32 = 5_000;
+/// `Step::Overtake` waits at most this many rounds for its timer.
+const MAX_TIMER_ROUNDS: u32 = 40;
 /// The histories of `Rule::Load` add these members, which never answer.
 const CROWD: std::ops::Range<u16> = 100..400;
-/// A `probe_interval` so long that real time plays no part in a test.
-const ONE_MINUTE: u64 = 60_000;
 
-/// The essential rules, in the order of the statement's section 2.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Rule {
-    Crashes,
-    NoFalseDeath,
-    Incarnations,
-    News,
-    Load,
-}
-
-#[derive(Debug)]
-pub(crate) struct Settings {
-    pub config: GossipConfig,
-    founders: u16,
-    pub names: Names,
-    latency: Duration,
-    timer_delay: Duration,
-    /// Whether members keep changing their metadata while crashes are being detected.
-    pub has_steady_news: bool,
-    /// What all members hear about the last one to crash. Each claim has a state, and the amount
-    /// by which it raises the incarnation.
-    pub late_claims: Vec<(MemberState, i64)>,
-}
-
-/// What happens next. A `usize` chooses among the members that are running by then.
-#[derive(Clone)]
-enum Step {
-    Rounds(u32),
-    Join {
-        seed: usize,
-    },
-    Crash(usize),
-    Leave {
-        member: usize,
-        witness: usize,
-    },
-    SetRole(usize),
-    BreakLink(usize, usize),
-    RepairLink,
-    /// A member hears a claim, whose incarnation differs by `offset` from the one that it lists.
-    Hear {
-        member: usize,
-        about: u16,
-        state: MemberState,
-        offset: i64,
-        in_sync: bool,
-    },
-    /// A member hears that half of the `CROWD` is dead.
-    Outage(usize),
-}
-
-/// Checks one `rule` on this many random histories.
-#[track_caller]
-pub(crate) fn check(rule: Rule, runs: u64) {
-    let verdict = simulated_verdict();
-    let reads_clock = verdict != Dead;
-    let rounds_since_failure = Cell::new(None);
-    let draw = |run: &Run| {
-        let steps = run.history(14, || draw_step(run, rule));
-        (draw_settings(run, rule, steps.len(), reads_clock), steps)
-    };
-    for_histories(runs, draw, |settings, steps, run| {
-        let spent = rounds_since_failure.get();
-        if spent > Some(SHRINKING_ROUNDS) {
-            return Ok(());
-        }
-        let mut rounds = 0;
-        let mut play = |replaces_timers, log: Option<&Run>| {
-            let mut history = History::new(rule, settings, replaces_timers, log);
-            let result = history.play(steps, verdict);
-            rounds += history.cluster.rounds;
-            result
-        };
-        // A history passes if it does so with either kind of timers (1.1).
-        let result = play(false, Some(run)).or_else(|first| match play(true, None) {
-            Ok(()) => Ok(()),
-            Err(second) => match second.lines().next() {
-                Some(breach) if !first.starts_with(breach) => {
-                    Err(format!("{first}\nIf timers replace each other: {breach}"))
-                }
-                _ => Err(first),
-            },
-        });
-        if spent.is_some() || result.is_err() {
-            rounds_since_failure.set(Some(spent.unwrap_or(0) + rounds));
-        }
-        result
-    });
-}
-
-/// Returns the state that a crashed member reaches in simulated time. That is not `Dead` if the
-/// solution reads the real clock while it waits for its helpers or for a refutation.
-fn simulated_verdict() -> MemberState {
-    let mut config = config(ONE_MINUTE);
-    config.suspicion_multiplier = 2;
-    let mut cluster = Cluster::new(3, config);
-    cluster.nodes.remove(&3);
-    cluster.run_until(100, |it| matches!(it.views_of(3)[0], Some(Dead) | None));
-    cluster.views_of(3)[0].unwrap_or(Dead)
-}
-
-fn draw_settings(run: &Run, rule: Rule, steps: usize, reads_clock: bool) -> Settings {
-    let mut config = GossipConfig::default();
-    config.probe_interval = if reads_clock {
-        ONE_MINUTE
-    } else {
-        run.setting(config.probe_interval)
-    };
-    config.probe_timeout = config.probe_interval * run.setting(50).min(70) / 100;
-    config.dead_retention = config.probe_interval * run.setting(30);
-    config.suspicion_multiplier = run.setting(5).min(15) as u32;
-    config.indirect_probes = run.setting(3).min(9) as usize;
-    config.fanout = run.setting(3).min(9) as usize;
-    config.max_piggyback = run.setting(10) as usize;
-    // With less than the defaults, gossip may die out, or fall ever further behind.
-    if rule == Rule::News {
-        config.fanout = config.fanout.max(3);
-    }
-    if steps > 100 {
-        config.max_piggyback = config.max_piggyback.max(10);
-    }
-
-    // An `Ack` is always in time, and a probe's timer fires before the next tick.
-    let timeout = Duration::from_millis(config.probe_timeout);
-    let (accusation, claims) = match rule {
-        Rule::Incarnations => (Dead, 6..=9),
-        _ => (Suspect, 0..=3),
-    };
-    let draw_claim = |_| (run.pick(&[Alive, Suspect, accusation]), run.pick(&[0, 1]));
-    Settings {
-        late_claims: (0..run.number(claims)).map(draw_claim).collect(),
-        founders: run.number(2..=if rule == Rule::Load { 2 } else { 6 }) as u16,
-        names: run.pick(&Names::ALL),
-        latency: timeout * run.pick(&[0, 2, 20, 45]) / 100,
-        timer_delay: timeout * run.pick(&[0, 0, 1, 40]) / 100,
-        has_steady_news: run.chance(50),
-        config,
-    }
-}
-
-fn draw_step(run: &Run, rule: Rule) -> Step {
-    let member = run.number(0..=839);
-    let other = run.number(0..=839);
-    match run.number(0..=19) {
-        0..=4 => Step::Rounds(run.pick(&[1, 1, 1, 2, 4, 8, 35])),
-        5 | 6 => Step::Join { seed: member },
-        7 | 8 => Step::Crash(member),
-        9 => Step::Leave {
-            member,
-            witness: other,
-        },
-        10 | 11 => Step::SetRole(member),
-        12 => Step::BreakLink(member, other),
-        13 => Step::RepairLink,
-        14 | 15 if rule == Rule::Load => Step::Outage(member),
-        _ => Step::Hear {
-            member,
-            about: run.number(0..=839) as u16,
-            state: run.pick(&[Alive, Alive, Suspect, Suspect, Dead]),
-            offset: run.pick(&[-2, -1, 0, 0, 0, 1, 1, 3, 1 << 32]),
-            in_sync: run.chance(25),
-        },
-    }
-}
-
-pub(crate) struct History<'a> {
+pub(super) struct History<'a> {
     pub cluster: Cluster,
     pub settings: &'a Settings,
     /// The number of the member that was started last.
@@ -200,7 +29,7 @@ pub(crate) struct History<'a> {
 }
 
 impl<'a> History<'a> {
-    fn new(
+    pub fn new(
         rule: Rule,
         settings: &'a Settings,
         replaces_timers: bool,
@@ -212,10 +41,6 @@ impl<'a> History<'a> {
         cluster.latency = settings.latency;
         cluster.timer_delay = settings.timer_delay;
         cluster.monitor = Some(Monitor::new(rule, settings.config.clone(), settings.names));
-        cluster.found(settings.founders);
-        if rule == Rule::Load {
-            cluster.deliver(2, 1, settings.names.sync(CROWD, 0));
-        }
         Self {
             cluster,
             settings,
@@ -226,30 +51,39 @@ impl<'a> History<'a> {
         }
     }
 
-    fn play(&mut self, steps: &[Step], verdict: MemberState) -> Result<(), String> {
+    /// Founds the cluster, and takes the `steps` until one of them breaks the rule.
+    pub fn take_all(&mut self, steps: &[Step]) -> Result<(), String> {
+        self.cluster.found(self.settings.founders);
         if self.rule == Rule::Load {
             let text = format!("{} learns of {} more members", self.name(1), CROWD.len());
             self.note(text);
+            self.cluster
+                .deliver(2, 1, self.settings.names.sync(CROWD, 0));
         }
-        for step in steps {
-            self.take(step);
+
+        // Rounds that follow each other need only one line of the log.
+        let rounds = |step: &Step| match *step {
+            Step::Rounds(count) => Some(count),
+            _ => None,
+        };
+        for group in steps.chunk_by(|one, next| rounds(one).is_some() && rounds(next).is_some()) {
+            match group.iter().map(rounds).sum() {
+                Some(count) => self.take(&Step::Rounds(count)),
+                None => self.take(&group[0]),
+            }
             self.breach()?;
+        }
+        Ok(())
+    }
+
+    /// Causes the last faults, and repairs the network.
+    pub fn end_faults(&mut self) {
+        // The history's own crashes may have been noticed long ago, so one more follows it.
+        if matches!(self.rule, Rule::Crashes | Rule::Incarnations) {
+            self.crash_youngest();
         }
         self.note("the faults stop".to_owned());
         self.cluster.broken_link = None;
-        let result = match self.rule {
-            Rule::Crashes => recovery::crashes_are_noticed(self, verdict),
-            Rule::NoFalseDeath => recovery::suspicions_are_refuted(self),
-            Rule::News => recovery::news_spreads(self),
-            Rule::Incarnations | Rule::Load => {
-                if self.rule == Rule::Incarnations {
-                    self.crash_youngest();
-                }
-                self.cluster.run_until(5, |_| false);
-                Ok(())
-            }
-        };
-        self.breach().and(result)
     }
 
     fn take(&mut self, step: &Step) {
@@ -264,8 +98,9 @@ impl<'a> History<'a> {
         let can_stop = running.len() > if self.newest < MAX_MEMBERS { 1 } else { 4 };
         match *step {
             Step::Rounds(count) if self.cluster.rounds < max_rounds => {
+                let count = count.min(max_rounds - self.cluster.rounds);
                 self.note(format!("{count} × tick on each member"));
-                self.cluster.run_until(count, |_| false);
+                self.cluster.run(count);
             }
             Step::Join { seed } if has_room => self.join(choose(seed)),
             Step::Crash(member) if can_stop => {
@@ -304,6 +139,13 @@ impl<'a> History<'a> {
                     self.hear(choose(member), about, state, offset.min(0), in_sync);
                 }
             }
+            Step::Overtake {
+                member,
+                about,
+                next,
+            } if self.cluster.rounds < max_rounds => {
+                self.overtake(choose(member), about % self.newest + 1, next);
+            }
             Step::Outage(member) => {
                 let member = choose(member);
                 let text = format!("{} hears that half of the crowd is Dead", self.name(member));
@@ -317,8 +159,36 @@ impl<'a> History<'a> {
         }
     }
 
+    /// Makes a timer of the `member` fire just after the claim that set it has been overtaken. Few
+    /// random claims arrive at that moment, which shows whether the timer still applies.
+    fn overtake(&mut self, member: u16, about: u16, next: MemberState) {
+        let is_running = self.cluster.nodes.contains_key(&about);
+        let skipped = self.cluster.timers_scheduled;
+        let first = if is_running { Suspect } else { Dead };
+        self.hear(member, about, first, 0, false);
+        let Some(timer) = self.cluster.longest_timer(member, skipped) else {
+            return;
+        };
+
+        let name = self.name(member);
+        self.note(format!(
+            "each member ticks until the timer that {name} has just set is due, but at most \
+             {MAX_TIMER_ROUNDS} times"
+        ));
+        if !(0..MAX_TIMER_ROUNDS).any(|_| self.cluster.run_round_until(Some(timer))) {
+            return;
+        }
+        if is_running {
+            self.hear(member, about, Suspect, 0, false);
+        } else {
+            self.hear(member, about, next, 1, false);
+        }
+        self.note("the timer fires, unless another has replaced it".to_owned());
+        self.cluster.run_round();
+    }
+
     /// Lets one more member crash, and tells the others the late claims about it.
-    pub fn crash_youngest(&mut self) {
+    fn crash_youngest(&mut self) {
         let mut running = self.cluster.running();
         let (Some(youngest), false) = (running.pop(), running.is_empty()) else {
             return;
@@ -363,14 +233,7 @@ impl<'a> History<'a> {
     }
 
     /// Tells the `member` a claim about itself, or `about` another one that it lists.
-    pub fn hear(
-        &mut self,
-        member: u16,
-        about: u16,
-        state: MemberState,
-        offset: i64,
-        in_sync: bool,
-    ) {
+    fn hear(&mut self, member: u16, about: u16, state: MemberState, offset: i64, in_sync: bool) {
         let running = self.cluster.running();
         let others = running.into_iter().filter(|n| *n != member);
         // A member's own incarnation is not visible, so a suspicion of it starts from another list.
@@ -405,7 +268,11 @@ impl<'a> History<'a> {
         self.cluster.monitor.as_mut().expect("a history has one")
     }
 
-    fn breach(&mut self) -> Result<(), String> {
+    pub fn breach(&mut self) -> Result<(), String> {
+        // The network loses messages in a flood, which excuses whatever follows.
+        if self.cluster.is_flooded {
+            return Ok(());
+        }
         self.monitor().breach.clone().map_or(Ok(()), Err)
     }
 
