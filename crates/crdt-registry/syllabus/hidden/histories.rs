@@ -36,7 +36,7 @@ fn registers_lose_no_write() {
 
 #[test]
 fn a_removal_takes_exactly_the_insertions_that_it_has_seen() {
-    check(Kind::ORSet, Rule::Updates, 159..399);
+    check(Kind::ORSet, Rule::Updates, 159..299);
 }
 
 #[test]

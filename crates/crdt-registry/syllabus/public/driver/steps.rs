@@ -100,6 +100,10 @@ pub(super) fn draw(run: &Run, kind: Kind) -> (Settings, Vec<Step>) {
     let is_large = kind.has_keys() && run.seed() % 40 == 18;
     let settings = draw_settings(run, kind, is_large);
     let mut steps = run.history(5 * settings.ids.len() + 10, || draw_step(run, &settings));
+    if kind.has_keys() && run.chance(30) {
+        let place = run.number(0..=steps.len());
+        steps.splice(place..place, draw_crossed_removals(run, &settings));
+    }
     if is_large {
         // Large states take long to merge, so a few steps follow the removal of a whole batch.
         steps.truncate(4);
@@ -161,4 +165,30 @@ fn draw_step(run: &Run, settings: &Settings) -> Step {
         },
     };
     (run.number(0..=last), action)
+}
+
+/// Draws steps after which two replicas both have a key, but each only by an insertion that the
+/// other has removed. Then they merge. Independent steps lead there in very few histories.
+fn draw_crossed_removals(run: &Run, settings: &Settings) -> [Step; 7] {
+    let count = settings.ids.len();
+    let one = run.number(0..=count - 1);
+    let other = (one + run.number(1..=count - 1)) % count;
+    let key = run.number(0..=settings.keys - 1);
+    let [insert, remove] = [false, true].map(|removes| {
+        Action::Update(Update {
+            removes,
+            key,
+            value: 1,
+        })
+    });
+    let merge = |sender, delay| Action::Merge { sender, delay };
+    [
+        (one, insert),
+        (other, insert),
+        (one, remove),
+        (other, remove),
+        (one, merge(other, 1)),
+        (other, merge(one, 2)),
+        (one, merge(other, 0)),
+    ]
 }
