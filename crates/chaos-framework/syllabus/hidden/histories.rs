@@ -15,7 +15,7 @@ fn partitions_cut_exactly_their_links() {
 
 #[test]
 fn each_fault_affects_its_targets_until_it_ends() {
-    faults::check(19..69);
+    faults::check(20..70);
 }
 
 #[test]
