@@ -12,8 +12,8 @@ use crate::{NodeSpec, ScenarioBuilder, SimulationMode};
 
 /// Only a fault makes a message take this long. A look at all links still ends before any fault.
 const MAX_LATENCY: Duration = Duration::from_secs(1);
-/// Only a fault sets a clock this far ahead.
-const MAX_SKEW: Duration = Duration::from_secs(30);
+/// Only a fault skews a clock by this much. Its size and its sign may be wrong.
+const MAX_SKEW: Duration = Duration::from_secs(1);
 const BYSTANDER: &str = "z";
 
 /// An action can always wait for a message.
@@ -62,13 +62,11 @@ struct Probe {
 }
 
 impl Probe {
-    /// A node is affected if its clock is ahead, or its link to the bystander is disturbed.
+    /// A node is affected if its clock is skewed, or its link to the bystander is disturbed.
     async fn record(self) -> Result<(), String> {
         let mut affected = Vec::new();
         for &node in self.nodes {
-            let skewed = self.clock.now_for_node(&id(node)).await;
-            let is_ahead = skewed > self.clock.now().await + MAX_SKEW;
-            if is_ahead
+            if self.is_skewed(node).await
                 || !self.arrives(node, BYSTANDER).await
                 || !self.arrives(BYSTANDER, node).await
             {
@@ -77,6 +75,11 @@ impl Probe {
         }
         lock(&self.findings).push(affected);
         Ok(())
+    }
+
+    async fn is_skewed(&self, node: &str) -> bool {
+        let shown = self.clock.now_for_node(&id(node)).await;
+        shown.abs_diff(self.clock.now().await) > MAX_SKEW
     }
 
     async fn arrives(&self, from: &str, to: &str) -> bool {
