@@ -275,14 +275,15 @@ fn leaders_that_keep_exchanging_get_every_write() {
             run_to_convergence(&cluster, &[]);
         }
 
-        for leader in cluster.leaders() {
+        let leaders = cluster.leaders();
+        for id in LEADERS {
+            let leader = leaders.iter().find(|leader| leader.id == id);
             for (writer, key, value) in writes {
                 let action = format!(
                     "{writer} writes {value:?} to the key {key}, and then each pair of leaders \
-                     exchanges 200 times: the values of that key at {}",
-                    leader.id
+                     exchanges 200 times: the values of that key at {id}"
                 );
-                let found = siblings(&leader, key);
+                let found = leader.map_or(Vec::new(), |leader| siblings(leader, key));
                 check(
                     found.iter().any(|found| found == value),
                     &no_progress(action),
