@@ -167,9 +167,10 @@ fn draw_step(run: &Run, settings: &Settings) -> Step {
     (run.number(0..=last), action)
 }
 
-/// Draws steps after which two replicas both have a key, but each only by an insertion that the
-/// other has removed. Then they merge. Independent steps lead there in very few histories.
-fn draw_crossed_removals(run: &Run, settings: &Settings) -> [Step; 7] {
+/// Draws steps in which two replicas each insert a key and remove it again, and the four states
+/// then meet. The key must be gone in the end, which it is only if a merge decides for each
+/// insertion. Independent steps show that in very few histories.
+fn draw_crossed_removals(run: &Run, settings: &Settings) -> Vec<Step> {
     let count = settings.ids.len();
     let one = run.number(0..=count - 1);
     let other = (one + run.number(1..=count - 1)) % count;
@@ -182,13 +183,30 @@ fn draw_crossed_removals(run: &Run, settings: &Settings) -> [Step; 7] {
         })
     });
     let merge = |sender, delay| Action::Merge { sender, delay };
-    [
+    let mut steps = vec![
         (one, insert),
         (other, insert),
         (one, remove),
         (other, remove),
-        (one, merge(other, 1)),
-        (other, merge(one, 2)),
-        (one, merge(other, 0)),
-    ]
+    ];
+    match (0..count).find(|it| ![one, other].contains(it)) {
+        // A third replica gets both insertions, and then both removals.
+        Some(third) if run.chance(50) => {
+            let merges = [
+                merge(one, 1),
+                merge(other, 1),
+                merge(one, 0),
+                merge(other, 0),
+            ];
+            steps.push((third, remove));
+            steps.extend(merges.map(|action| (third, action)));
+        }
+        // Each of the two has the key only by the insertion that the other has removed.
+        _ => steps.extend([
+            (one, merge(other, 1)),
+            (other, merge(one, 2)),
+            (one, merge(other, 0)),
+        ]),
+    }
+    steps
 }
