@@ -9,6 +9,6 @@
 mod public;
 
 mod failpoints;
-mod histories;
+mod more_histories;
 mod runs;
 mod simulators;

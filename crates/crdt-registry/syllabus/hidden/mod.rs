@@ -1,4 +1,4 @@
-//! The graded tests of the syllabus version: its public tests, `histories` for the
+//! The graded tests of the syllabus version: its public tests, `more_histories` for the
 //! essential rules, and `types` for the ordinary ones.
 
 #[allow(
@@ -8,5 +8,5 @@
 #[path = "../public/mod.rs"]
 mod public;
 
-mod histories;
+mod more_histories;
 mod types;
