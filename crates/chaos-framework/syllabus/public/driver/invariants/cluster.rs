@@ -16,7 +16,7 @@ use crate::{NetworkConfig, NetworkSimulator};
 /// An invariant whose health the history decides.
 struct Watched {
     /// The name under which it is registered.
-    name: &'static str,
+    key: &'static str,
     own_name: &'static str,
     healths: Arc<Mutex<BTreeMap<&'static str, Health>>>,
     /// Whether a check of any invariant has failed.
@@ -26,10 +26,10 @@ struct Watched {
 impl Invariant for Watched {
     fn check(&self) -> Result<(), InvariantViolation> {
         let mut healths = self.healths.lock().unwrap();
-        match healths[self.name] {
+        match healths[self.key] {
             Health::Holds => return Ok(()),
             Health::Broken => {}
-            Health::BrokenOnce => _ = healths.insert(self.name, Health::Holds),
+            Health::BrokenOnce => _ = healths.insert(self.key, Health::Holds),
         }
         self.has_failed.store(true, Ordering::SeqCst);
         Err(InvariantViolation {
@@ -61,7 +61,7 @@ pub(super) async fn play(settings: &Settings, calls: &[Call], run: &Run) -> Resu
                 ));
                 healths.lock().unwrap().insert(name, Health::Holds);
                 let invariant = Watched {
-                    name,
+                    key: name,
                     own_name,
                     healths: Arc::clone(&healths),
                     has_failed: Arc::clone(&has_failed),
