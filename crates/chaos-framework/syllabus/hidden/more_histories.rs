@@ -1,24 +1,24 @@
-//! The public driver, on more histories than the public tests play.
+//! The public driver, on histories that the public tests do not play.
 
 use super::public::driver::links::Rule;
-use super::public::driver::{failpoints, links, runs};
+use super::public::driver::{failpoints, faults, invariants, links};
 
 #[test]
 fn failpoints_keep_failing() {
-    failpoints::check(200);
+    failpoints::check(40..240);
 }
 
 #[test]
 fn partitions_cut_exactly_their_links() {
-    links::check(Rule::Partitions, 60);
+    links::check(Rule::Partitions, 20..80);
 }
 
 #[test]
 fn each_fault_affects_its_targets_until_it_ends() {
-    runs::check_faults(50);
+    faults::check(20..70);
 }
 
 #[test]
 fn a_failed_check_counts_wherever_it_is() {
-    runs::check_invariants(100);
+    invariants::check(30..110);
 }

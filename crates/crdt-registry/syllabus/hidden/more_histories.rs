@@ -1,46 +1,45 @@
-//! The public driver, on more histories than the public tests play.
+//! The public driver, on histories that the public tests do not play.
 
-use super::public::driver::{Rule, check};
-use crate::{GCounter, LWWMap, LWWRegister, ORSet, PNCounter};
+use super::public::driver::{Kind, Rule, check};
 
 #[test]
 fn counters_converge() {
-    check::<GCounter>(Rule::Convergence, 20);
-    check::<PNCounter>(Rule::Convergence, 20);
+    check(Kind::GCounter, Rule::ALL_LAWS, 15..35);
+    check(Kind::PNCounter, Rule::ALL_LAWS, 15..35);
 }
 
 #[test]
 fn registers_converge() {
-    check::<LWWRegister<i64>>(Rule::Convergence, 119);
+    check(Kind::LWWRegister, Rule::ALL_LAWS, 40..159);
 }
 
 #[test]
 fn sets_converge() {
-    check::<ORSet<usize>>(Rule::Convergence, 39);
+    check(Kind::ORSet, Rule::ALL_LAWS, 15..39);
 }
 
 #[test]
 fn maps_converge() {
-    check::<LWWMap<usize, i64>>(Rule::Convergence, 59);
+    check(Kind::LWWMap, Rule::ALL_LAWS, 15..59);
 }
 
 #[test]
 fn counters_lose_no_change() {
-    check::<GCounter>(Rule::Updates, 39);
-    check::<PNCounter>(Rule::Updates, 39);
+    check(Kind::GCounter, Rule::Updates, 20..59);
+    check(Kind::PNCounter, Rule::Updates, 20..59);
 }
 
 #[test]
 fn registers_lose_no_write() {
-    check::<LWWRegister<i64>>(Rule::Updates, 119);
+    check(Kind::LWWRegister, Rule::Updates, 40..159);
 }
 
 #[test]
 fn a_removal_takes_exactly_the_insertions_that_it_has_seen() {
-    check::<ORSet<usize>>(Rule::Updates, 299);
+    check(Kind::ORSet, Rule::Updates, 159..299);
 }
 
 #[test]
 fn maps_lose_no_write() {
-    check::<LWWMap<usize, i64>>(Rule::Updates, 79);
+    check(Kind::LWWMap, Rule::Updates, 39..99);
 }
