@@ -1,4 +1,4 @@
-//! Compiles a solution, its generated mutants and the hidden tests into one binary.
+//! Compiles a solution, its generated mutants and suites of tests into one binary.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,8 +6,8 @@ use mutation::mutant::{self, Candidate, Fit, Generation};
 use sandbox::Profile;
 use source::{Files, SourceTree};
 use verdict::compile::{Diagnostic, Side};
-use verdict::grade::{BuildContext, BuildError, BuildRequest, Built, HIDDEN};
-use verdict::stage::Names;
+use verdict::grade::{BuildContext, BuildError, BuildRequest, Built};
+use verdict::stage::{Names, Suite};
 
 use crate::reach::{self, PROBED};
 
@@ -20,6 +20,7 @@ pub type Numbered<'a> = BTreeMap<u32, &'a Candidate>;
 /// Fails if the machine or the grader does.
 pub fn build(
     kit: &BuildContext,
+    suites: &[(&str, &Suite)],
     tree: &SourceTree,
     generation: &Generation,
     viable: &mut Numbered<'_>,
@@ -35,8 +36,7 @@ pub fn build(
         let folded: Vec<_> = fits.iter().map(|(number, fit)| (*number, *fit)).collect();
         let mut files = mutant::fold(tree, &folded, &names.mutant_selector());
         reach::add_probe(&mut files, generation.sites);
-        let suites = [(HIDDEN, &kit.hidden)];
-        let request = BuildRequest::new(&files, &suites, &names);
+        let request = BuildRequest::new(&files, suites, &names);
         let built = verdict::grade::build(kit, &request, profile)?;
 
         let Built::Rejected(errors) = &built else {

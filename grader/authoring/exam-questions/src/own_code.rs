@@ -1,7 +1,8 @@
 //! Questions about a student's own code: what would break after one small change?
 //!
-//! A sample of changes is compiled into one binary with the hidden tests, which then supply the
-//! answers. All of this runs the student's code, so the options must name a sandbox.
+//! A sample of changes is compiled into one binary with the exercise's tests. The public ones show
+//! whether the ordinary case still works, and the hidden ones supply the answers. All of this
+//! runs the student's code, so the options must name a sandbox.
 
 mod check;
 mod excerpt;
@@ -15,12 +16,14 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 use builds::generated::{self, Numbered};
+use builds::under_test::PUBLIC;
 use course::{Course, Exercise};
 use mutation::mutant;
 use serde::{Deserialize, Serialize};
 use source::{Files, SourceTree};
 use starter::derive::{self, Kept, PublicTests};
-use verdict::grade::{Built, Options, Prepared, admit};
+use verdict::grade::{Built, HIDDEN, Options, Prepared, PreparedError, admit};
+use verdict::stage::Suite;
 
 pub use check::Check;
 pub use excerpt::{Excerpt, Line};
@@ -35,31 +38,30 @@ pub const QUESTIONS: usize = 3;
 const MAX_BODY_BYTES: usize = 12_000;
 const MAX_LINE_BYTES: usize = 250;
 
-/// A question about a student's code, with the check that proves its answer.
+/// A question about a student's code, with the checks that prove its answer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct CodeQuestion {
     /// Identifies the question, whatever the code's names, comments and formatting.
     pub name: String,
     pub subject: Subject,
-    /// The check that shows the fault most directly.
-    pub check: Check,
-    /// The essential rule that the question covers.
-    pub essential_rule: Option<String>,
 }
 
 /// The fault that a question is about.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum Subject {
-    /// The student's code passes the check, but would fail it after this change.
+    /// The student's code passes the checks, but would fail them after this change.
     Change {
         excerpt: Excerpt,
         /// What takes the place of the marked code, or `None` if that is removed.
         replacement: Option<String>,
-        /// The other sections of the handout whose checks the change fails.
-        other_sections: Vec<String>,
+        /// A check of each rule that breaks, starting with the shortest run.
+        checks: Vec<Check>,
+        /// The names of the public tests that would fail too.
+        public_tests: Vec<String>,
     },
     /// The student's code fails the check as it is.
     OwnBug {
+        check: Check,
         /// The titles of mutants that fail the same test.
         hints: Vec<String>,
     },
@@ -70,7 +72,7 @@ impl CodeQuestion {
     pub fn rows(&self) -> usize {
         match &self.subject {
             Subject::Change { excerpt, .. } => excerpt.rows(),
-            Subject::OwnBug { .. } => self.check.rows(),
+            Subject::OwnBug { check, .. } => check.rows(),
         }
     }
 }
@@ -90,6 +92,7 @@ pub struct Questioner {
     prepared: Prepared,
     /// The starter's sources. Students did not write the functions that it has.
     starter: Files,
+    public: Suite,
     mistakes: Mistakes,
     options: Options,
 }
@@ -107,8 +110,11 @@ impl Questioner {
         }
         let source = starter::export::starter_source(exercise)?.without_tests();
         let starter = derive::starter(&source, &Kept::of(&prepared.contract), PublicTests::Removed);
+        let folder = exercise.version_folder().join(PUBLIC);
+        let public = Suite::read(&exercise.public_files()?, &folder);
         Ok(Self {
             prepared,
+            public: public.map_err(PreparedError::Suite)?,
             starter: starter.unwrap_or_default(),
             mistakes: Mistakes::of(exercise),
             options: options.clone(),
@@ -130,11 +136,19 @@ impl Questioner {
         let admitted = admit(&self.prepared, files, &self.options).map_err(|_| refused())?;
         let tree = SourceTree::parse(&admitted).map_err(|_| refused())?;
         let generation = mutant::generate_subtle(&tree, |body| self.may_ask_about(body));
-        let mut changes = sample::draw(&generation.candidates, &admitted, &self.mistakes, seed);
+        let mut changes = sample::draw(&generation.candidates, &admitted, seed);
         let mut viable: Numbered<'_> = changes.iter().map(|it| (it.number, it.candidate)).collect();
 
         let kit = &self.prepared.kit;
-        let built = generated::build(kit, &tree, &generation, &mut viable, self.options.profile);
+        let suites = [(HIDDEN, &kit.hidden), (PUBLIC, &self.public)];
+        let built = generated::build(
+            kit,
+            &suites,
+            &tree,
+            &generation,
+            &mut viable,
+            self.options.profile,
+        );
         let built = built.map_err(|error| NoQuestions::Machine(error.to_string()))?;
         let Built::Ready(binary) = built else {
             return Err(NoQuestions::Unusable("the submission does not compile"));

@@ -1,6 +1,6 @@
 //! The questions about a student's own code, and how the sheet and the key show them.
 
-use exam_questions::own_code::{CodeQuestion, Excerpt, Subject};
+use exam_questions::own_code::{Check, CodeQuestion, Excerpt, Subject};
 use maud::{Html, html};
 use serde::{Deserialize, Serialize};
 
@@ -41,13 +41,13 @@ pub(crate) fn question(heading: &str, question: &CodeQuestion) -> Html {
             replacement,
             ..
         } => change(heading, excerpt, replacement.as_deref()),
-        Subject::OwnBug { .. } => html! {
+        Subject::OwnBug { check, .. } => html! {
             p {
                 b { (heading) "Your code gives a wrong result in the situation below. " }
                 "Which of your functions goes wrong, what does it overlook, and how would you \
                  correct it?"
             }
-            pre.excerpt { (question.check.run.join("\n")) }
+            pre.excerpt { (check.run.join("\n")) }
         },
     }
 }
@@ -88,26 +88,28 @@ fn change(heading: &str, excerpt: &Excerpt, replacement: Option<&str>) -> Html {
 
 /// Renders the question again, so that it also serves an oral check, and then its answer.
 pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
-    let check = &asked.check;
-    let essential = asked.essential_rule.as_deref().map(prose);
     html! {
         (question(heading, asked))
-        p { b { "The rule: " } (prose(check.rule.as_deref().unwrap_or("See the expected result."))) }
         @match &asked.subject {
-            Subject::Change { other_sections, .. } => {
-                p { i { "A run that shows it" } ", from the test " code { (check.test) } ":" }
-                pre { (check.run.join("\n")) }
-                @if let Some(rule) = essential { p { i { "The essential rule at stake: " } (rule) } }
-                @if !other_sections.is_empty() {
-                    p { i { "Other sections whose tests fail: " } (other_sections.join(", ")) "." }
+            Subject::Change { checks, public_tests, .. } => {
+                @for check in checks {
+                    (rule(check))
+                    p { i { "A run that shows it" } ", from the test " code { (check.test) } ":" }
+                    pre { (check.run.join("\n")) }
+                }
+                @if !public_tests.is_empty() {
+                    p {
+                        i { "Public tests that fail too: " }
+                        code { (public_tests.join(", ")) } "."
+                    }
                 }
                 (acceptable(
-                    "states a rule that the change breaks, and gives a run in which the marked \
-                     code makes the difference, with both the wrong and the right result"
+                    "states one broken rule in any words, and gives a run in which the marked code \
+                     makes the difference, with both the wrong and the right result"
                 ))
             },
-            Subject::OwnBug { hints } => {
-                @if let Some(rule) = essential { p { i { "The essential rule at stake: " } (rule) } }
+            Subject::OwnBug { check, hints } => {
+                (rule(check))
                 p {
                     "The submission fails the test " code { (check.test) } ". "
                     @if !hints.is_empty() { i { "Its mistake may be like one of these:" } }
@@ -118,6 +120,23 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
                      it overlooks, and a correction that gives the expected result"
                 ))
             },
+        }
+    }
+}
+
+/// Renders the rule that a `check` saw broken, and the essential rule that its test belongs to.
+fn rule(check: &Check) -> Html {
+    html! {
+        p {
+            b { "A rule that breaks: " }
+            @match (&check.rule, &check.essential_rule) {
+                (Some(rule), Some(essential)) => {
+                    (prose(rule)) " " i { "Its test belongs to this essential rule: " }
+                    (prose(essential))
+                },
+                (Some(rule), None) | (None, Some(rule)) => (prose(rule)),
+                (None, None) => "See the expected result.",
+            }
         }
     }
 }

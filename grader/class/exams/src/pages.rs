@@ -185,9 +185,9 @@ pub(crate) fn frame_of_key(exercise: &str, seed: &str) -> Frame {
              same code as its key."
         }
         p {
-            "For a change to a student's code, the key shows a run that their code gets right and \
-             the changed code gets wrong. Any other valid run that breaks a rule of the handout is \
-             a right answer too."
+            "For a change to a student's code, the key shows up to three rules that break, each with \
+             a run that their code gets right and the changed code gets wrong. One rule is enough, \
+             and a simpler run or another rule of the handout is right too."
         }
         p {
             b { "A student passes an oral check " } "if they give acceptable answers to two of their \

@@ -63,9 +63,10 @@ fn pool(runs: usize, steps: usize) -> Pool {
 fn code_question() -> CodeQuestion {
     CodeQuestion {
         name: String::new(),
-        subject: Subject::OwnBug { hints: Vec::new() },
-        check: Default::default(),
-        essential_rule: None,
+        subject: Subject::OwnBug {
+            check: Default::default(),
+            hints: Vec::new(),
+        },
     }
 }
 

@@ -77,17 +77,18 @@ fn each_question_is_a_proven_change_and_other_questions_fill_the_sheet() {
         ("eve", ""),
     ]);
     let output = school.check(EXAM, 0, "cy gets 2 of 3 questions about their own code");
-    assert!(!output.contains("ada gets"), "{output}");
+    // Of two changes that fail the same test, a sheet has only one.
+    assert!(output.contains("ada gets 2 of 3"), "{output}");
     let sheets = sections(&school, SHEETS);
     let key = sections(&school, KEY);
 
     let [ada, bob] = [&sheets[0], &sheets[1]].map(|sheet| changes(sheet));
-    assert_eq!((ada.len(), bob.len(), ada.union(&bob).count()), (3, 3, 4));
+    assert_eq!((ada.len(), bob.len(), ada.union(&bob).count()), (2, 2, 4));
     for answer in key[0].split("class=\"answer\"").skip(1) {
         let (_, test) = HARMFUL.iter().find(|it| answer.contains(it.0)).unwrap();
         assert!(answer.contains(test), "expected {test} in {answer}");
     }
-    for (sheet, own) in sheets.iter().zip([3, 3, 2, 0, 0]) {
+    for (sheet, own) in sheets.iter().zip([2, 2, 2, 0, 0]) {
         assert_eq!(sheet.matches("class=\"excerpt\"").count(), own, "{sheet}");
         assert_eq!(sheet.matches("Give your reasons").count(), (3 - own).min(2));
         for secret in ["gives the answer away", "a_majority_", "two of three"] {
@@ -107,7 +108,7 @@ fn later_questions_go_into_the_key_and_stay_there() {
     school.succeed(EXAM);
     assert_eq!(school.read(SHEETS), printed);
     let first = sections(&school, KEY).remove(0);
-    assert_eq!(first.matches("Oral check: ").count(), 3, "{first}");
+    assert_eq!(first.matches("Oral check: ").count(), 2, "{first}");
 
     // The next download has only the late work of another student, who has copied.
     std::fs::rename(school.path("hw/ada"), school.path("hw/bob")).unwrap();
@@ -185,18 +186,16 @@ fn copies_get_different_questions_and_a_bug_becomes_one() {
                 answer.contains("An acceptable answer") && answer.contains(&ends),
                 "{answer}"
             );
-            // The tests of later sections fail too, but only as a consequence.
-            let rule = answer.split("The rule: ").nth(1).unwrap_or_default();
-            let rule = rule.split("</p>").next().unwrap();
+            assert!(
+                !answer.contains("syllabus::"),
+                "a scenario fails in {answer}"
+            );
             for (function, section) in [
-                ("VectorClock::merge", "1.4"),
-                ("VectorClock::compare", "1.5"),
+                ("VectorClock::merge", "(1.4"),
+                ("VectorClock::compare", "(1.5"),
             ] {
                 let is_about_it = answer.contains(&format!("<code>{function}</code> in your"));
-                assert!(
-                    !is_about_it || rule.contains(section) && !rule.contains("1.6"),
-                    "{answer}"
-                );
+                assert!(!is_about_it || answer.contains(section), "{answer}");
             }
         }
     }
@@ -227,7 +226,7 @@ fn an_interrupted_run_resumes_with_its_seed_and_its_questions() {
     school.succeed(words);
     let sheets = school.read(SHEETS);
     let counts = ["src/kept.rs", "src/lib.rs"].map(|path| sheets.matches(path).count());
-    assert_eq!(counts, [3, 3]);
+    assert_eq!(counts, [2, 2]);
     assert!(!school.path("exams/quorum-unfinished").exists());
 }
 

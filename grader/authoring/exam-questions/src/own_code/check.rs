@@ -1,7 +1,5 @@
-//! Reads a test's failure as a check of one rule, and decides which of several checks shows a fault
-//! most directly.
+//! Reads a test's failure as a check of one rule, and picks the checks that a key shows.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use formats::citation::cited_sections;
@@ -12,15 +10,13 @@ use verdict::score::{FailureKind, TestResult};
 
 use super::excerpt::ROW_CHARS;
 
-/// Words that agree in this many letters, such as `replica` and `replicated`, count as the same.
-const STEM_CHARS: usize = 5;
 const MAX_RULE_CHARS: usize = 600;
-/// A fault that shows in more sections of the handout is not about any one of them.
-const MAX_OTHER_SECTIONS: usize = 4;
+/// How many rules a key shows for one change.
+const MAX_RULES: usize = 3;
 /// An examiner cannot follow a longer run in a minute.
 pub(super) const MAX_RUN_ROWS: usize = 24;
 /// A longer run is hard to compare with an answer.
-pub(super) const SHORT_RUN_ROWS: usize = 16;
+const SHORT_RUN_ROWS: usize = 16;
 
 /// A check that saw a rule broken.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -28,6 +24,8 @@ pub struct Check {
     pub test: String,
     /// The rule, if the check states one apart from its run. It usually ends with its sections.
     pub rule: Option<String>,
+    /// The essential rule that the test belongs to.
+    pub essential_rule: Option<String>,
     /// The numbers of the handout's sections that the check cites.
     pub sections: Vec<String>,
     /// What was done, what came out and what was expected, as lines of text.
@@ -74,6 +72,7 @@ impl Check {
         Some(Self {
             test: result.name.clone(),
             rule: rule.map(|it| sanitize::bounded(it, MAX_RULE_CHARS)),
+            essential_rule: None,
             sections: sections.into_iter().map(str::to_owned).collect(),
             run: sanitize::lines(&run, Limit::MESSAGE),
             steps,
@@ -85,21 +84,6 @@ impl Check {
     pub fn rows(&self) -> usize {
         let rows = self.run.iter().map(|it| it.len().div_ceil(ROW_CHARS));
         rows.map(|rows| rows.max(1)).sum()
-    }
-
-    /// Whether both cite a common section, or neither cites any.
-    pub(super) fn agrees_with(&self, other: &Self) -> bool {
-        self.sections == other.sections
-            || self.sections.iter().any(|it| other.sections.contains(it))
-    }
-
-    /// Returns the sections that only the other `checks` cite, in the order of the handout.
-    pub(super) fn other_sections(&self, checks: &[Self]) -> Vec<String> {
-        let mut cited: Vec<String> = checks.iter().flat_map(|it| it.sections.clone()).collect();
-        cited.retain(|it| !self.sections.contains(it));
-        cited.sort_by_key(|it| (it.len(), it.clone()));
-        cited.dedup();
-        cited
     }
 
     /// Orders runs by their length. Of the short ones, a list of steps comes before a description.
@@ -116,95 +100,59 @@ fn cited_explanation(text: &str) -> Option<&str> {
     Some(&line[before.find(". ")? + 2..])
 }
 
-/// Returns the sections that at least half as many `checks` cite as the most cited one. A fault also
-/// has remote consequences, but only few checks see each of those.
-pub(super) fn main_sections(checks: &[&Check]) -> BTreeSet<String> {
-    let cited = checks.iter().flat_map(|check| &check.sections);
-    let count = |section: &String| cited.clone().filter(|it| *it == section).count();
-    let most = cited.clone().map(count).max().unwrap_or_default();
-    cited
-        .clone()
-        .filter(|it| 2 * count(it) >= most)
-        .cloned()
-        .collect()
-}
-
-/// Returns the one of the `leads` with the shortest run, since a cause shows before its consequences.
-/// Returns `None` if every run is too long, if one with as few steps blames another rule, or if `all`
-/// the checks are scattered. A lead that lists no steps needs half of them on its side.
-pub(super) fn most_direct<'a>(leads: &'a [Check], all: &[Check]) -> Option<&'a Check> {
-    let support = |lead: &Check| all.iter().filter(|it| it.agrees_with(lead)).count();
-    let order = |lead: &Check| (lead.length(), Reverse(support(lead)));
-    // A scripted test words its rule for one scenario, so the wording that the others share is safest.
-    let words = |check: &Check| stems(check.rule.as_deref().unwrap_or_default());
-    let echo = |lead: &Check| {
-        let shared: usize = all.iter().map(|it| (&words(it) & &words(lead)).len()).sum();
-        100 * shared / (words(lead).len() + 1)
-    };
-    let leads = leads.iter().filter(|it| it.rows() <= MAX_RUN_ROWS);
-    let best = leads
-        .clone()
-        .min_by_key(|it| (order(it), Reverse(echo(it)), it.run.concat().len()))?;
-    let mut rivals = leads.filter(|it| order(it) == order(best));
-    let citing = all.iter().filter(|it| !it.sections.is_empty()).count();
-    let is_supported = best.steps.is_some() || 2 * support(best) >= citing;
-    let is_supported = is_supported && best.other_sections(all).len() <= MAX_OTHER_SECTIONS;
-    (is_supported && rivals.all(|it| it.agrees_with(best))).then_some(best)
-}
-
-/// Returns the beginnings of the words in `text`, in lower case. A name like `last_term` has two.
-pub(super) fn stems(text: &str) -> BTreeSet<String> {
-    let words = text.split(|it: char| !it.is_ascii_alphabetic());
-    words
-        .filter(|word| word.len() > 2)
-        .map(|word| word[..word.len().min(STEM_CHARS)].to_lowercase())
+/// Returns the `checks` that a key shows, with the shortest run first, since a cause shows before its
+/// consequences. These are the shortest of all, the shortest of an essential rule, and the shortest
+/// of each further section of the handout.
+pub(super) fn one_for_each_rule(mut checks: Vec<Check>) -> Vec<Check> {
+    checks.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
+    let essential = checks.iter().position(|it| it.essential_rule.is_some());
+    let mut shown = BTreeSet::from([0, essential.unwrap_or(0)]);
+    for (index, check) in checks.iter().enumerate() {
+        let is_new = |section| {
+            shown
+                .iter()
+                .all(|it| !checks[*it].sections.contains(section))
+        };
+        if shown.len() < MAX_RULES && check.sections.iter().any(is_new) {
+            shown.insert(index);
+        }
+    }
+    shown
+        .iter()
+        .filter_map(|it| checks.get(*it).cloned())
         .collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Check, main_sections, most_direct};
+    use super::{Check, one_for_each_rule};
 
-    fn check(section: &str, steps: Option<usize>) -> Check {
-        Check {
+    /// Each check has a section and a number of steps. Returns the steps of those that a key shows.
+    fn shown(ordinary: &[(&str, usize)], essential: &[(&str, usize)]) -> Vec<usize> {
+        let check = |&(section, steps): &(&str, usize)| Check {
+            rule: Some(section.to_owned()),
             sections: vec![section.to_owned()],
-            steps,
+            steps: Some(steps),
             ..Check::default()
-        }
-    }
-
-    #[test]
-    fn the_shortest_run_names_the_rule_unless_another_is_as_short() {
-        let lead = |checks: [(&str, Option<usize>); 3]| {
-            let checks = checks.map(|(section, steps)| check(section, steps));
-            most_direct(&checks, &checks).map(|it| it.sections.concat())
         };
-        let merge = [("1.6", Some(4)), ("1.5", None), ("1.4", Some(3))];
-        assert_eq!(lead(merge).as_deref(), Some("1.4"));
-        assert_eq!(
-            lead([("1.6", Some(3)), ("1.5", None), ("1.4", Some(3))]),
-            None
-        );
-        assert_eq!(lead([("1.6", None), ("1.5", None), ("1.4", None)]), None);
-        let majority = [("1.3", None), ("1.5", None), ("1.5", None)];
-        assert_eq!(lead(majority).as_deref(), Some("1.5"));
+        let essential = essential.iter().map(|it| Check {
+            essential_rule: Some(String::new()),
+            ..check(it)
+        });
+        let checks = one_for_each_rule(ordinary.iter().map(check).chain(essential).collect());
+        checks.iter().filter_map(|it| it.steps).collect()
     }
 
     #[test]
-    fn of_several_scenarios_the_one_with_the_common_rule_leads() {
-        let rules = [
-            "A guard renews no expired lease.",
-            "A lease expires.",
-            "An expired lease is invalid.",
-        ];
-        let checks = rules.map(|rule| Check {
-            rule: Some(rule.to_owned()),
-            ..check("1.3", None)
-        });
-        assert_eq!(
-            most_direct(&checks, &checks).unwrap().rule.as_deref(),
-            Some(rules[1])
-        );
+    fn a_key_has_the_shortest_run_of_each_section() {
+        assert_eq!(shown(&[("1.6", 5), ("1.4", 4), ("1.4", 3)], &[]), [3, 5]);
+        assert_eq!(shown(&[], &[]), [0; 0]);
+    }
+
+    #[test]
+    fn shorter_runs_do_not_crowd_out_the_essential_rule() {
+        let ordinary = [("1.3", 2), ("1.4", 3), ("1.5", 4)];
+        assert_eq!(shown(&ordinary, &[("1.6", 9), ("1.6", 8)]), [2, 3, 8]);
     }
 
     #[test]
@@ -218,12 +166,5 @@ mod tests {
             super::cited_explanation("expected: a later time (1.10)"),
             None
         );
-    }
-
-    #[test]
-    fn a_section_that_few_checks_cite_is_a_side_effect() {
-        let checks = ["1.5", "1.5", "1.6", "1.5", "1.3", "1.3"].map(|it| check(it, None));
-        let sections = main_sections(&checks.each_ref());
-        assert!(sections.iter().eq(["1.3", "1.5"]), "{sections:?}");
     }
 }

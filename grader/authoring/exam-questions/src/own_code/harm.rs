@@ -1,10 +1,11 @@
-//! Runs the hidden tests on a changed solution, to see which rules the change breaks.
+//! Runs the tests on a changed solution, to see whether its ordinary case works, and which rules it
+//! breaks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use builds::reach::Reach;
-use builds::under_test::UNSWITCHED;
+use builds::under_test::{PUBLIC, UNSWITCHED};
 use verdict::grade::{self, BuildContext, Case, NegativeControls, Options, TestBinary};
 use verdict::score::{FailureKind, TestResult};
 
@@ -13,50 +14,53 @@ use super::mistakes::{Mistakes, Rank};
 use super::sample::Change;
 use super::{CodeQuestion, Subject};
 
-/// The slowest tests are left out, until a first look at a change takes at most this share of a grade.
-const LOOKS_PER_GRADE: u32 = 60;
-/// The same for a full trial.
-const TRIALS_PER_GRADE: u32 = 8;
-/// This many tests of each rule that is in question are kept in any case.
-const MIN_TESTS: usize = 2;
-/// Fewer failures do not suggest that the ordinary case is broken, even if few tests reach a change.
-const MIN_BROAD_FAILURES: usize = 5;
+/// The public tests that play the syllabus's scenarios, which are an exercise's ordinary cases.
+const SCENARIOS: &str = "syllabus::";
+/// Each other public test sets up one situation. A change that fails more of them needs none.
+const MAX_PUBLIC_FAILURES: usize = 3;
+/// The slowest public tests are left out, until the rest take at most this share of a grade.
+const LOOKS_PER_GRADE: u32 = 40;
+/// The same for the essential tests, and for the other hidden ones.
+const TRIALS_PER_GRADE: u32 = 12;
 /// A test that takes this many times longer on a change than on the solution counts as hung.
 const MAX_SLOWDOWN: u32 = 4;
 const MIN_DEADLINE: Duration = Duration::from_millis(400);
 /// Without this floor, a single hang could use up the time for a small exercise.
 const MIN_TIME_OF_A_GRADE: Duration = Duration::from_secs(2);
-/// How many tests of each kind are repeated, in search of the shortest run.
-const MAX_REPEATED_TESTS: usize = 4;
-/// A run with this many steps is no particular situation.
-const ORDINARY_STEPS: usize = 2;
+/// How many failed tests are repeated, in search of the shortest runs.
+const MAX_REPEATED_TESTS: usize = 8;
 const MAX_HINTS: usize = 3;
 
-/// What a change breaks, if it leaves the ordinary case working.
+/// What a change breaks.
 pub(super) struct Harm {
-    /// The essential rule that the change is mainly about.
+    /// The first essential rule among the `checks`.
     pub(super) rule: Option<Rank>,
-    /// The check that shows the fault most directly.
-    pub(super) lead: Check,
-    /// All checks that failed.
+    /// A check of each broken rule, starting with the shortest run.
     pub(super) checks: Vec<Check>,
-    /// How far a question about it falls short of the ideal.
-    pub(super) flaws: usize,
+    /// The names of all hidden tests that failed.
+    pub(super) tests: BTreeSet<String>,
 }
 
-/// The checks that a change fails, and the number of tests that it makes panic, stall or fail in
-/// their preparations.
-type Failures = (Vec<Check>, usize);
+#[derive(Clone, Copy, PartialEq)]
+enum Role {
+    Scenario,
+    Public,
+    Essential(Rank),
+    Hidden,
+}
 
 struct Test {
     /// The test's index in the binary.
     index: usize,
     /// How long it takes on the unchanged code, or a guess if that fails it.
     time: Duration,
-    rule: Option<Rank>,
+    role: Role,
 }
 
-/// The hidden tests of a solution, in a binary that also has its changes.
+/// A test with the result of a run that it did not pass.
+type Failure<'a> = (&'a Test, TestResult);
+
+/// The tests of a solution, in a binary that also has its changes.
 pub(super) struct Tests<'a> {
     kit: &'a BuildContext,
     binary: TestBinary,
@@ -86,18 +90,27 @@ impl<'a> Tests<'a> {
         };
         let reach = Reach::measure(kit, &binary, &unshrunk)?;
         let times: BTreeMap<usize, Duration> = reach.passed().collect();
-        let name = |index: usize| &binary.tests[index].name;
-        let graded = (0..binary.tests.len()).filter(|it| !kit.spec().leaves_out(name(*it)));
-        let (mut passed, mut failed): (Vec<_>, Vec<_>) = graded
-            .map(|index| Test {
-                index,
-                time: times.get(&index).copied().unwrap_or(MIN_DEADLINE),
-                rule: mistakes.rule_of(name(index)),
-            })
-            .partition(|test| times.contains_key(&test.index));
-        let worth = |test: &Test| 1 + mistakes.rejected_by(name(test.index)).count() as u32;
-        passed.sort_by_cached_key(|test| test.time / worth(test));
-        failed.retain(|test| test.rule.is_some());
+        let mut passed = Vec::new();
+        let mut failed = Vec::new();
+        for (index, test) in binary.tests.iter().enumerate() {
+            let role = match (&*test.suite, mistakes.rule_of(&test.name)) {
+                (PUBLIC, _) if test.name.starts_with(SCENARIOS) => Role::Scenario,
+                (PUBLIC, _) => Role::Public,
+                _ if kit.spec().leaves_out(&test.name) => continue,
+                (_, Some(rule)) => Role::Essential(rule),
+                (_, None) => Role::Hidden,
+            };
+            let time = times.get(&index).copied().unwrap_or(MIN_DEADLINE);
+            if times.contains_key(&index) {
+                passed.push(Test { index, time, role });
+            } else if let Role::Essential(_) = role {
+                failed.push(Test { index, time, role });
+            }
+        }
+        passed.sort_by_cached_key(|test| {
+            let mutants = mistakes.rejected_by(&binary.tests[test.index].name);
+            test.time / (1 + mutants.count() as u32)
+        });
         Ok(Self {
             kit,
             binary,
@@ -110,17 +123,17 @@ impl<'a> Tests<'a> {
         })
     }
 
-    /// Returns as many tests at a `site` as can run this many `times` during a grade, and at least a
-    /// few for each of the `rules`. The rule `None` stands for the ordinary tests.
-    fn tests_at(&self, site: usize, rules: &[Option<Rank>], times: u32) -> Vec<&Test> {
-        let reaching = self.reach.tests_at(site);
+    /// Returns the tests that reach a `change` and have a wanted role, as far as they can run this
+    /// many `times` during a grade. The scenarios and one test of each role are kept in any case.
+    fn at(&self, change: &Change<'_>, times: u32, is_wanted: fn(Role) -> bool) -> Vec<&Test> {
+        let reaching = self.reach.tests_at(change.candidate.site);
         let mut tests: Vec<&Test> = Vec::new();
         let mut total = Duration::ZERO;
-        for test in self.passed.iter().filter(|it| reaching.contains(&it.index)) {
-            let alike = tests.iter().filter(|it| it.rule == test.rule).count();
-            let is_needed = alike < MIN_TESTS && rules.contains(&test.rule);
+        for test in self.passed.iter().filter(|it| is_wanted(it.role)) {
             let fits = (total + test.time) * times <= self.time_of_a_grade;
-            if is_needed || fits && (test.rule.is_some() || rules.contains(&None)) {
+            let is_needed =
+                test.role == Role::Scenario || tests.iter().all(|it| it.role != test.role);
+            if reaching.contains(&test.index) && (fits || is_needed) {
                 total += test.time;
                 tests.push(test);
             }
@@ -128,9 +141,14 @@ impl<'a> Tests<'a> {
         tests
     }
 
-    /// Runs `tests` on the change with this `number`. Only a run that is to be shrunk gets the
-    /// test's whole deadline.
-    fn run(&self, number: u32, tests: &[&Test], shrink: bool) -> Result<Vec<TestResult>, String> {
+    /// Runs `tests` on the change with this `number`, and returns those that fail. Only a run that
+    /// is to be shrunk gets the test's whole deadline.
+    fn run<'t>(
+        &self,
+        number: u32,
+        tests: &[&'t Test],
+        shrink: bool,
+    ) -> Result<Vec<Failure<'t>>, String> {
         let case = |test: &&Test| {
             let mut case = self.kit.case(&self.binary.tests[test.index], number);
             if !shrink {
@@ -144,139 +162,148 @@ impl<'a> Tests<'a> {
             ..self.options.clone()
         };
         let controls = NegativeControls::None;
-        grade::run(self.kit, &self.binary, &cases, controls, &options).map_err(|it| it.to_string())
+        let results = grade::run(self.kit, &self.binary, &cases, controls, &options);
+        let results = tests
+            .iter()
+            .copied()
+            .zip(results.map_err(|it| it.to_string())?);
+        Ok(results.filter(|(_, result)| !result.passed()).collect())
     }
 
-    /// Returns `None` as soon as the code hangs, or fails so many tests that its ordinary case must
-    /// be broken.
-    fn failures(&self, number: u32, tests: &[&Test]) -> Result<Option<Failures>, String> {
-        let mut checks = Vec::new();
-        let mut others = 0;
+    /// Returns the `tests` that a `change` fails, or `None` as soon as it hangs, fails a scenario, or
+    /// has more than `max` failures.
+    fn failures<'t>(
+        &self,
+        change: &Change<'_>,
+        tests: &[&'t Test],
+        max: usize,
+    ) -> Result<Option<Vec<Failure<'t>>>, String> {
+        let is_fatal = |(test, result): &Failure<'_>| {
+            let kind = result.failure_kind();
+            test.role == Role::Scenario
+                || matches!(kind, Some(FailureKind::Hang | FailureKind::Other))
+        };
         // Each batch opens a sandbox. The batches start small, so that a hang costs little.
+        let mut failures = Vec::new();
         let mut done = 0;
         while done < tests.len() {
-            let batch = &tests[done..tests.len().min(2 * done + 1)];
+            let batch = &tests[done..tests.len().min(3 * done + 2)];
             done += batch.len();
-            for result in self.run(number, batch, false)? {
-                match result.failure_kind() {
-                    None | Some(FailureKind::Assertion) => checks.extend(Check::of(&result)),
-                    Some(FailureKind::Hang | FailureKind::Other) => return Ok(None),
-                    Some(_) => others += 1,
-                }
-            }
-            if checks.len() + others > self.passed.len().div_ceil(3) {
+            failures.extend(self.run(change.number, batch, false)?);
+            if failures.len() > max || failures.iter().any(is_fatal) {
                 return Ok(None);
             }
         }
-        Ok((others <= checks.len()).then_some((checks, others)))
+        Ok(Some(failures))
     }
 
-    /// Returns the essential rules that the quickest tests see a change break, or `None` if it is
-    /// useless.
-    pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<Rank>>, String> {
-        let rules: Vec<_> = change.guess.into_iter().map(Some).collect();
-        let tests = self.tests_at(change.candidate.site, &rules, LOOKS_PER_GRADE);
-        let failures = self.failures(change.number, &tests)?;
-        Ok(failures.map(|(checks, _)| self.mistakes.broken_rules(&checks)))
+    /// Returns the names of the public tests that a `change` fails, or `None` if they show that it
+    /// breaks the ordinary case.
+    pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<String>>, String> {
+        let is_public = |role| matches!(role, Role::Scenario | Role::Public);
+        let mut tests = self.at(change, LOOKS_PER_GRADE, is_public);
+        tests.sort_by_key(|test| test.role != Role::Scenario);
+        let failures = self.failures(change, &tests, MAX_PUBLIC_FAILURES)?;
+        Ok(failures.map(|failures| failures.into_iter().map(|it| it.1.name).collect()))
     }
 
-    /// Tries a change in full. Returns `None` if it is not worth a question, or if its failures do
-    /// not settle which rule it breaks.
+    /// Runs the hidden tests on a `change`. Returns `None` unless a short run shows that it breaks
+    /// an essential rule, or any rule if the exercise has no essential ones. Two thirds of the tests
+    /// must still pass.
     pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
-        let mistakes = self.mistakes;
-        let rules: Vec<_> = (0..mistakes.rules.len()).map(Some).chain([None]).collect();
-        let tests = self.tests_at(change.candidate.site, &rules, TRIALS_PER_GRADE);
-        let Some((checks, others)) = self.failures(change.number, &tests)? else {
-            return Ok(None);
-        };
-        let broken = mistakes.broken_rules(&checks);
-        let is_familiar = mistakes.known.iter().any(|it| it.is_shown_by(&checks));
-        if broken.is_empty() && !is_familiar && !mistakes.rules.is_empty() {
+        let needs_essential = !self.mistakes.rules.is_empty();
+        let is_hidden = |it: &&Test| matches!(it.role, Role::Essential(_) | Role::Hidden);
+        let max = self.passed.iter().filter(is_hidden).count().div_ceil(3);
+        let mut failures = Vec::new();
+        for is_wanted in [
+            |role| matches!(role, Role::Essential(_)),
+            |role| role == Role::Hidden,
+        ] {
+            let tests = self.at(change, TRIALS_PER_GRADE, is_wanted);
+            let Some(found) = self.failures(change, &tests, max - failures.len())? else {
+                return Ok(None);
+            };
+            failures.extend(found);
+            if needs_essential && failures.iter().all(|it| self.check(it).is_none()) {
+                return Ok(None);
+            }
+        }
+
+        let checks = check::one_for_each_rule(self.shrink(change.number, &failures)?);
+        let rule = checks.iter().find_map(|it| self.mistakes.rule_of(&it.test));
+        if checks.is_empty() || needs_essential && rule.is_none() {
             return Ok(None);
         }
 
-        // Find the shortest run. A run that shrinks to a side effect does not count.
-        let leads = mistakes.leads(&change.candidate.mutant, &checks);
-        let mut shrunk = self.repeat(change.number, &leads)?;
-        shrunk.retain(|check| leads.iter().any(|lead| lead.agrees_with(check)));
-        let Some(lead) = check::most_direct(&shrunk, &checks) else {
-            return Ok(None);
-        };
-        let is_broad = checks.len() + others >= MIN_BROAD_FAILURES.max(tests.len() / 2 + 1);
-        if is_broad && lead.steps.is_none_or(|steps| steps <= ORDINARY_STEPS) {
+        // A test that fails now and then proves nothing about the change.
+        let shown = failures
+            .iter()
+            .filter(|(_, result)| checks.iter().any(|it| it.test == result.name));
+        let shown: Vec<&Test> = shown.map(|it| it.0).collect();
+        if !self.run(UNSWITCHED, &shown, true)?.is_empty() {
             return Ok(None);
         }
-
-        // A scripted test words its rule for the mistake that it expects, so it needs a second opinion.
-        let rule = mistakes.rule_of(&lead.test).or(change.guess);
-        let has_rival = change.guess != rule && change.guess.is_some_and(|it| broken.contains(&it));
-        if lead.steps.is_none() && has_rival || !self.repeat(UNSWITCHED, &[lead])?.is_empty() {
-            return Ok(None);
-        }
-        let flaws = [
-            (3, is_broad),
-            (2, others > 0),
-            (1, !is_familiar),
-            (4, change.candidate.mutant.is_blunt()),
-            (4, lead.steps == Some(1)),
-            (1, lead.steps == Some(2)),
-            (4, lead.rows() > check::SHORT_RUN_ROWS),
-            (4, lead.rule.is_none()),
-        ];
+        let tests = failures.into_iter().map(|it| it.1.name).collect();
         Ok(Some(Harm {
-            rule: mistakes.main_rule(lead, &checks, change.guess),
-            lead: lead.clone(),
-            flaws: flaws.iter().filter(|it| it.1).map(|it| it.0).sum(),
+            rule,
             checks,
+            tests,
         }))
     }
 
-    /// Repeats the tests of the first few `checks` on the change with this `number`, and shrinks their
-    /// runs. Returns the checks that fail.
-    fn repeat(&self, number: u32, checks: &[&Check]) -> Result<Vec<Check>, String> {
-        let is_listed = |check: &&&Check| check.steps.is_some();
-        let listed = checks.iter().filter(is_listed).take(MAX_REPEATED_TESTS);
-        let described = checks.iter().filter(|it| !is_listed(it));
-        let chosen: Vec<_> = listed.chain(described.take(MAX_REPEATED_TESTS)).collect();
-        let is_chosen = |test: &&Test| {
-            chosen
-                .iter()
-                .any(|it| it.test == self.binary.tests[test.index].name)
-        };
-        let tests: Vec<_> = self
-            .passed
+    fn check(&self, (test, result): &Failure<'_>) -> Option<Check> {
+        let mut check = Check::of(result)?;
+        if let Role::Essential(rule) = test.role {
+            check.essential_rule = Some(self.mistakes.rules[rule].rule.clone());
+        }
+        Some(check)
+    }
+
+    /// Repeats some `failures` of the change with this `number`, and shrinks their runs. Each rule
+    /// gets a turn before any gets a second one.
+    fn shrink(&self, number: u32, failures: &[Failure<'_>]) -> Result<Vec<Check>, String> {
+        let checks = failures
             .iter()
-            .chain(&self.failed)
-            .filter(is_chosen)
+            .filter_map(|it| Some((it.0, self.check(it)?)));
+        let mut checks: Vec<(&Test, Check)> = checks.collect();
+        checks.sort_by_key(|(_, check)| check.steps.is_none());
+        let mut turns: BTreeMap<_, usize> = BTreeMap::new();
+        checks.sort_by_cached_key(|(_, check)| {
+            let rule = (check.essential_rule.clone(), check.sections.clone());
+            *turns.entry(rule).and_modify(|turn| *turn += 1).or_default()
+        });
+        let tests: Vec<&Test> = checks
+            .iter()
+            .map(|it| it.0)
+            .take(MAX_REPEATED_TESTS)
             .collect();
-        let results = self.run(number, &tests, true)?;
-        Ok(results.iter().filter_map(Check::of).collect())
+        let shrunk = self.run(number, &tests, true)?;
+        let checks = shrunk.iter().filter_map(|it| self.check(it));
+        Ok(checks
+            .filter(|it| it.rows() <= check::MAX_RUN_ROWS)
+            .collect())
     }
 
     /// Returns a question about an essential rule that the unchanged code breaks, with that rule.
     pub(super) fn own_bug(&self) -> Result<Option<(Rank, CodeQuestion)>, String> {
         let began = Instant::now();
-        let mut failed = Vec::new();
+        let mut failures = Vec::new();
         for test in &self.failed {
             if began.elapsed() < self.time_of_a_grade {
-                failed.extend(Check::of(&self.run(UNSWITCHED, &[test], false)?[0]));
+                failures.extend(self.run(UNSWITCHED, &[test], false)?);
             }
         }
-        // A simulation shows no run until it is shrunk, and must not crowd out a test that does.
-        failed.sort_by_key(|check| check.is_raw);
-        let mut shrunk = self.repeat(UNSWITCHED, &failed.iter().collect::<Vec<_>>())?;
-        shrunk.retain(|check| !check.is_raw && check.rows() <= check::MAX_RUN_ROWS);
-        let check = shrunk.into_iter().min_by_key(Check::length);
+        let checks = self.shrink(UNSWITCHED, &failures)?.into_iter();
+        let check = checks.filter(|it| !it.is_raw).min_by_key(Check::length);
         Ok(check.and_then(|check| {
-            let rule = self.mistakes.main_rule(&check, &failed, None)?;
+            let rule = self.mistakes.rule_of(&check.test)?;
+            let has_failed = |test: &String| failures.iter().any(|it| it.1.name == *test);
             let alike = self.mistakes.rejected_by(&check.test);
-            let alike = alike.filter(|it| it.is_shown_by(&failed)).take(MAX_HINTS);
-            let hints = alike.map(|it| it.title.clone()).collect();
+            let alike = alike.filter(|it| it.tests.iter().all(has_failed));
+            let hints = alike.take(MAX_HINTS).map(|it| it.title.clone()).collect();
             let question = CodeQuestion {
                 name: check.run.concat(),
-                subject: Subject::OwnBug { hints },
-                essential_rule: Some(self.mistakes.rules[rule].rule.clone()),
-                check,
+                subject: Subject::OwnBug { check, hints },
             };
             Some((rule, question))
         }))

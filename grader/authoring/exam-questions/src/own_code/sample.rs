@@ -1,20 +1,15 @@
 //! Chooses which of the possible changes to compile.
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use mutation::mutant::{Candidate, GeneratedMutant};
 use source::Files;
 use source::lexed::{Lexed, Token, TokenKind};
 
-use super::QUESTIONS;
-use super::check::stems;
-use super::mistakes::{Mistake, Mistakes, Rank};
-
 /// How many changes are compiled. Each adds a copy of its function to the build.
-const MAX_CHANGES: usize = 64;
-const MAX_CHANGES_PER_FUNCTION: usize = 10;
+const MAX_CHANGES: usize = 160;
 /// How many tokens on each side of a change belong to its [`shape`].
 const CONTEXT_TOKENS: usize = 6;
 
@@ -23,95 +18,23 @@ pub(super) struct Change<'a> {
     pub(super) number: u32,
     pub(super) candidate: &'a Candidate,
     pub(super) shape: String,
-    /// The essential rule of the mutant that is most like it.
-    pub(super) guess: Option<Rank>,
-    /// The essential rules that a first look has seen it break, once there was one.
-    pub(super) seen: Option<Vec<Rank>>,
 }
 
-/// Draws changes from the `candidates`, and numbers them, best first.
-/// The rules take turns, and each prefers the changes that are most like one of its mutants.
-pub(super) fn draw<'a>(
-    candidates: &'a [Candidate],
-    files: &Files,
-    mistakes: &Mistakes,
-    seed: &str,
-) -> Vec<Change<'a>> {
-    let words: Vec<BTreeSet<String>> = candidates
-        .iter()
-        .map(|Candidate { mutant, .. }| {
-            let line = files[&mutant.file].lines().nth(mutant.line - 1);
-            let line = line.unwrap_or_default();
-            stems(&format!("{} {line} {}", mutant.short_name, mutant.change))
-        })
-        .collect();
-    let mut counts: BTreeMap<&String, f64> = BTreeMap::new();
-    for word in words.iter().flatten() {
-        *counts.entry(word).or_default() += 1.0;
-    }
+/// Draws changes from the `candidates` at random, and numbers them.
+pub(super) fn draw<'a>(candidates: &'a [Candidate], files: &Files, seed: &str) -> Vec<Change<'a>> {
+    let hasher = BuildHasherDefault::<DefaultHasher>::new();
+    let mut shuffled: Vec<&Candidate> = candidates.iter().collect();
+    shuffled.sort_by_cached_key(|candidate| hasher.hash_one((seed, &candidate.name)));
 
-    // Find the mutant that shares the most words with each change. A common word says little.
-    let mut scored = Vec::new();
-    for (candidate, words) in candidates.iter().zip(&words) {
-        let likeness = |mistake: &Mistake| {
-            let shared = words.intersection(&mistake.stems);
-            let shared: f64 = shared
-                .map(|it| (candidates.len() as f64 / counts[it]).ln())
-                .sum();
-            let bonus = if mistake.is_near(&candidate.mutant) {
-                2.0
-            } else {
-                1.0
-            };
-            bonus * (1.0 + shared) / ((words.len() + mistake.stems.len() + 1) as f64).sqrt()
-        };
-        let known = mistakes.known.iter().map(|it| (likeness(it), it.rule));
-        let (likeness, rule) = known
-            .max_by(|a, b| a.0.total_cmp(&b.0))
-            .unwrap_or((1.0, None));
-        let mut hasher = DefaultHasher::new();
-        (seed, &candidate.name).hash(&mut hasher);
-        let luck = 1.0 + hasher.finish() as f64 / u64::MAX as f64;
-        let penalty = if candidate.mutant.is_blunt() {
-            2.0
-        } else {
-            1.0
-        };
-        scored.push((likeness * luck / penalty, candidate, rule));
-    }
-    scored.sort_by(|a, b| b.0.total_cmp(&a.0));
-
-    let mut last_turns: BTreeMap<Option<Rank>, usize> = BTreeMap::new();
-    let mut turns = Vec::new();
-    for (_, candidate, rule) in scored {
-        // The rules that only stand in for others get fewer turns.
-        let turn = last_turns.entry(rule).or_default();
-        *turn += if rule.is_some_and(|it| it < QUESTIONS) {
-            1
-        } else {
-            3
-        };
-        turns.push((*turn, candidate, rule));
-    }
-    turns.sort_by_key(|it| it.0);
-
-    let mut by_function: BTreeMap<&str, usize> = BTreeMap::new();
-    turns.retain(|(_, candidate, _)| {
-        let count = by_function.entry(&candidate.mutant.function).or_default();
-        *count += 1;
-        *count <= MAX_CHANGES_PER_FUNCTION
-    });
     let lexed: BTreeMap<_, _> = files
         .iter()
         .map(|(path, text)| (path, LazyCell::new(move || Lexed::new(text))))
         .collect();
-    let drawn = (1..).zip(turns).take(MAX_CHANGES);
-    let changes = drawn.map(|(number, (_, candidate, rule))| Change {
+    let drawn = (1..).zip(shuffled).take(MAX_CHANGES);
+    let changes = drawn.map(|(number, candidate)| Change {
         number,
         candidate,
         shape: shape(&candidate.mutant, &lexed[&candidate.mutant.file]),
-        guess: rule,
-        seen: None,
     });
     changes.collect()
 }

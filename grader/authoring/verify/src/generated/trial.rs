@@ -6,7 +6,7 @@ use builds::generated::{self, Numbered};
 use builds::under_test::{ExerciseUnderTest, Runnable};
 use mutation::mutant::Generation;
 use source::SourceTree;
-use verdict::grade::{Built, Case};
+use verdict::grade::{Built, Case, HIDDEN};
 
 use super::test_order::TestOrder;
 use super::timed_tests::{TimedResult, TimedTests};
@@ -43,7 +43,15 @@ pub(super) fn try_all(
     for batch in pending.chunks(MUTANTS_PER_BINARY) {
         let mut viable: Numbered<'_> = (1..).zip(batch.iter().copied()).collect();
         let profile = exercise.options.grading.profile;
-        let built = generated::build(&exercise.kit, tree, generation, &mut viable, profile);
+        let suites = [(HIDDEN, &exercise.kit.hidden)];
+        let built = generated::build(
+            &exercise.kit,
+            &suites,
+            tree,
+            generation,
+            &mut viable,
+            profile,
+        );
         let binary = match built.map_err(|error| error.to_string())? {
             Built::Ready(binary) => binary,
             Built::Stopped(why) => return Err(why),

@@ -41,19 +41,6 @@ pub struct GeneratedMutant {
     pub fit: Fit,
 }
 
-impl GeneratedMutant {
-    /// Whether the change flips a constant, or removes a whole statement other than a guard. That
-    /// tends to break every call, whereas a condition is there for a particular situation.
-    pub fn is_blunt(&self) -> bool {
-        let ends_with = |ends: &[&str]| ends.iter().any(|end| self.change.ends_with(end));
-        let is_guard = ["return", "continue", "break"]
-            .iter()
-            .any(|jump| self.change.contains(jump));
-        ends_with(&["`true` becomes `false`", "`false` becomes `true`"])
-            || ends_with(&[";` becomes ``", "}` becomes ``"]) && !is_guard
-    }
-}
-
 /// A mutant that is yet to be compiled and tried.
 pub struct Candidate {
     pub mutant: GeneratedMutant,
@@ -207,22 +194,6 @@ mod tests {
         let mutated = &splice(&tree, &mutants[2].fit)["src/lib.rs"];
         assert_eq!(*mutated, text.replace("*b > 1", "*b >= 1"));
         assert!(mutants.iter().all(|mutant| mutant.function == "f"));
-    }
-
-    #[test]
-    fn a_guard_or_a_boundary_is_not_blunt() {
-        let tree = library("fn f(a: u8) -> bool { if a < 2 { return g(); } h(); i(); true }");
-        let mut changes = super::generate_subtle(&tree, |_| true).candidates;
-        changes.retain(|it| it.mutant.is_blunt());
-        let blunt: Vec<_> = changes.iter().map(|it| &*it.mutant.change).collect();
-        assert_eq!(
-            blunt,
-            [
-                "`h();` becomes ``",
-                "`i();` becomes ``",
-                "`true` becomes `false`"
-            ]
-        );
     }
 
     #[test]

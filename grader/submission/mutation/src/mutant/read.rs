@@ -98,29 +98,6 @@ impl Mutant {
         self.breaks.as_deref()
     }
 
-    /// Lists the lines that its diff removes or adds, each with the name of the last function that
-    /// the diff shows before it.
-    pub fn changed_lines(&self) -> Vec<(&str, &str)> {
-        let mut function = "";
-        let mut changed = Vec::new();
-        for line in self
-            .patch
-            .lines()
-            .skip_while(|line| !line.starts_with("@@"))
-        {
-            if let Some((_, name)) = line.split_once("fn ") {
-                function = name.split(['(', '<']).next().unwrap_or_default();
-            }
-            if line.starts_with(['-', '+'])
-                && !line.starts_with("--- ")
-                && !line.starts_with("+++ ")
-            {
-                changed.push((function, &line[1..]));
-            }
-        }
-        changed
-    }
-
     /// The tests that must fail on this mutant, in the order of the header.
     pub fn kills_by(&self) -> &[String] {
         &self.killed_by
@@ -144,9 +121,6 @@ mod tests {
             (&*mutant.name, &*mutant.title, mutant.kills_by()),
             ("half-is-enough", "T", &["a::b".to_owned()][..])
         );
-        let text = text.replace("+1 @@", "+1 @@ pub fn half<T>(");
-        let mutant = Mutant::parse(Path::new("half.patch"), &text).unwrap();
-        assert_eq!(mutant.changed_lines(), [("half", "a"), ("half", "b")]);
     }
 
     #[test]
