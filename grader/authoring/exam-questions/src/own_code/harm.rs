@@ -17,7 +17,7 @@ use super::{CodeQuestion, Subject};
 /// The public tests that play the syllabus's scenarios, which are an exercise's ordinary cases.
 const SCENARIOS: &str = "syllabus::";
 /// Each other public test sets up one situation. A change that fails more of them needs none.
-const MAX_PUBLIC_FAILURES: usize = 3;
+const MAX_PUBLIC_FAILURES: usize = 2;
 /// The slowest public tests are left out, until the rest take at most this share of a grade.
 const LOOKS_PER_GRADE: u32 = 40;
 /// The same for the essential tests, and for the other hidden ones.

@@ -1,4 +1,4 @@
-//! Tries changes until three of them make a good sheet, or the time for one student is up.
+//! Tries changes until the time for one student is up, and chooses the three best.
 
 use std::sync::Mutex;
 use std::time::Instant;
@@ -87,7 +87,7 @@ impl<'a> Search<'a> {
             let chosen = self.choose(&sheets);
             let spent = began.elapsed().div_duration_f64(self.tests.time_of_a_grade);
             let goes_on = match self.names(&chosen).len() {
-                QUESTIONS => spent < GRADES_TO_IMPROVE && !self.is_ideal(&chosen, &sheets),
+                QUESTIONS => spent < GRADES_TO_IMPROVE,
                 _ => spent < GRADES_TO_COMPLETE || steps < MIN_STEPS,
             };
             if !goes_on || self.unseen.is_empty() && self.untried.is_empty() {
@@ -137,15 +137,9 @@ impl<'a> Search<'a> {
             || chosen.iter().any(|it| it.harm.rule == rule)
     }
 
-    /// Whether the questions cover the first essential rules, and no other student has any of them.
-    fn is_ideal(&self, chosen: &[&Find<'_>], sheets: &Sheets) -> bool {
-        let mut main_rules = 0..QUESTIONS.min(self.tests.mistakes.rules.len());
-        main_rules.all(|rule| self.covers(chosen, Some(rule)))
-            && chosen.iter().all(|it| it.subtle.times_asked(sheets) == 0)
-    }
-
     /// Returns the best changes so far. Every sheet asks about the first essential rules for which
-    /// there is a change, unless most of the class has had that change already.
+    /// there is a change, unless most of the class has had that change already. The fewer tests a
+    /// change fails, the more particular is the situation that it needs.
     fn choose(&self, sheets: &Sheets) -> Vec<&Find<'a>> {
         let mut chosen: Vec<&Find<'_>> = Vec::new();
         for number in usize::from(self.own_bug.is_some())..QUESTIONS {
@@ -171,7 +165,7 @@ impl<'a> Search<'a> {
                     2 * times_asked > sheets.len().max(2),
                     find.harm.rule,
                     times_asked,
-                    find.subtle.public_tests.len(),
+                    find.harm.tests.len(),
                 )
             });
             chosen.extend(best);
