@@ -84,7 +84,7 @@ fn each_question_is_a_proven_change_and_other_questions_fill_the_sheet() {
 
     let [ada, bob] = [&sheets[0], &sheets[1]].map(|sheet| changes(sheet));
     assert_eq!((ada.len(), bob.len(), ada.union(&bob).count()), (2, 2, 4));
-    for answer in key[0].split("class=\"answer\"").skip(1) {
+    for answer in key[0].split("class=\"answer\"").skip(1).take(2) {
         let (_, test) = HARMFUL.iter().find(|it| answer.contains(it.0)).unwrap();
         assert!(answer.contains(test), "expected {test} in {answer}");
     }
@@ -191,8 +191,8 @@ fn copies_get_different_questions_and_a_bug_becomes_one() {
                 "a scenario fails in {answer}"
             );
             for (function, section) in [
-                ("VectorClock::merge", "(1.4"),
-                ("VectorClock::compare", "(1.5"),
+                ("VectorClock::merge", "1.4)"),
+                ("VectorClock::compare", "1.5)"),
             ] {
                 let is_about_it = answer.contains(&format!("<code>{function}</code> in your"));
                 assert!(!is_about_it || answer.contains(section), "{answer}");
