@@ -4,5 +4,5 @@
 #[path = "../public/mod.rs"]
 mod public;
 
-mod histories;
+mod more_histories;
 mod rules;

@@ -5,7 +5,7 @@ mod public;
 
 mod contexts;
 mod export;
-mod histories;
+mod more_histories;
 mod propagation;
 mod sampling;
 mod spans;
