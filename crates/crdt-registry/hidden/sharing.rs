@@ -44,6 +44,24 @@ pub(super) fn check_essential_rules_if_written() {
     if catch_unwind(|| handle_to(1).merge(&handle_to(2))).is_ok() {
         an_update_during_a_merge_is_not_lost();
         merges_end();
+        a_busy_handle_is_merged_too();
+    }
+}
+
+/// The merge may come before or after the other thread's update, but it has to happen.
+fn a_busy_handle_is_merged_too() {
+    for _ in 0..ROUNDS / 2 {
+        let turn = Handover::default();
+        let handles = [1, 2].map(handle_to);
+        turn.between(&mut || handles[1].update(|_| turn.now()), &mut || {
+            handles[0].clone().merge(&handles[1])
+        });
+        check(
+            "a handle to {1} that merged one to {2}, while another thread was in `update` of the second",
+            handles[0].read(values),
+            "{1, 2}",
+            "A merge must not lose an update, even if another thread is using `other`. (1.14)",
+        );
     }
 }
 

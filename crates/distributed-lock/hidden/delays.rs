@@ -183,6 +183,29 @@ fn a_delayed_renewal_does_not_bring_back_a_lease_that_was_seen_to_be_over() {
     }
 }
 
+/// Drops a guard during another thread's request. The lock may stay held until its lease ends.
+pub(super) fn check_drop_during_a_request() {
+    for _ in 0..ROUNDS {
+        let Scene {
+            clock,
+            mut service,
+            guard,
+        } = Scene::new();
+        let (token, mut guard) = (guard.fencing_token(), Some(guard));
+        let mut request = || {
+            let _ = service.try_acquire("gate".into(), "bob".into(), None, Default::default());
+        };
+        overtake(&clock, Duration::ZERO, &mut request, &mut || guard = None);
+        clock.clock.pass(ms(3_600_000));
+        check(
+            "is_valid an hour after its guard was dropped during a request on another thread",
+            valid(&service, token),
+            false,
+            "Once its guard has been dropped, a lock must not stay held forever. (1.5)",
+        );
+    }
+}
+
 #[test]
 fn a_guard_waits_for_a_busy_service() {
     for is_dropped in [false, true].repeat(ROUNDS as usize) {

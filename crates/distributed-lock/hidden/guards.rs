@@ -123,6 +123,7 @@ fn a_lock_whose_guard_is_gone_becomes_free() {
             "Once its guard has been dropped, a lock must not stay held forever. (1.5)",
         );
     }
+    super::delays::check_drop_during_a_request();
     check_histories(driver::Rule::DroppedGuard);
 }
 
