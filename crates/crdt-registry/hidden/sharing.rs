@@ -53,7 +53,10 @@ fn a_busy_handle_is_merged_too() {
     for _ in 0..ROUNDS / 2 {
         let turn = Handover::default();
         let handles = [1, 2].map(handle_to);
-        turn.between(&mut || handles[1].update(|_| turn.now()), &mut || {
+        let slow_update = |_: &mut Numbers| {
+            turn.now();
+        };
+        turn.between(&mut || handles[1].update(slow_update), &mut || {
             handles[0].clone().merge(&handles[1])
         });
         check(
