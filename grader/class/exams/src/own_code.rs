@@ -105,7 +105,7 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
                 }
                 (acceptable(
                     "states one broken rule in any words, and gives a run in which the marked code \
-                     makes the difference, with both the wrong and the right result"
+                     leads to a wrong result"
                 ))
             },
             Subject::OwnBug { check, hints } => {
