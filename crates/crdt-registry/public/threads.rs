@@ -140,3 +140,27 @@ fn merges_in_opposite_directions_do_not_deadlock() {
         "two threads merged x and y into each other, so both should have both increments"
     );
 }
+
+/// Section 1.14.
+#[test_kit::test]
+fn a_merge_waits_for_a_handle_that_is_in_use() {
+    let (mut ours, theirs) = (Shared::new(GCounter::new()), Shared::new(GCounter::new()));
+    theirs.update(|counter| counter.increment(&"B".to_string()));
+    let (began, has_begun) = channel();
+    thread::scope(|scope| {
+        let handle = theirs.clone();
+        scope.spawn(move || {
+            handle.update(|_| {
+                let _ = began.send(());
+                thread::sleep(Duration::from_millis(100));
+            })
+        });
+        let _ = has_begun.recv();
+        ours.merge(&theirs);
+    });
+    assert_eq!(
+        ours.read(GCounter::value),
+        1,
+        "a merge should get the other handle's increment, even while a thread is in its `update`"
+    );
+}

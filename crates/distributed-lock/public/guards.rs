@@ -115,6 +115,30 @@ fn a_panic_releases_the_lock() {
     );
 }
 
+/// Section 1.5.
+#[test_kit::test]
+fn a_guard_is_released_while_another_thread_uses_the_service() {
+    let (mut service, clock, guard) = paused_guard(0);
+    let token = guard.fencing_token();
+    clock.delays_next_reading.store(true, SeqCst);
+    thread::scope(|scope| {
+        let request = scope.spawn(|| {
+            let _ = service.try_acquire("gate".into(), "bob".into(), None, HashMap::new());
+        });
+        while clock.paused.load(SeqCst) == 0 && !request.is_finished() {
+            thread::sleep(Duration::from_millis(1));
+        }
+        drop(guard);
+    });
+    assert!(
+        !service
+            .is_valid(&"door".to_string(), token)
+            .unwrap_or(false),
+        "alice's guard was dropped during bob's request on another thread. It should wait for the \
+         service, and then release its lock"
+    );
+}
+
 /// A clock on which time can pass without any alarm running.
 #[derive(Default)]
 struct PausingClock {

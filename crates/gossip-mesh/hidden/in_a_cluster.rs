@@ -84,6 +84,8 @@ fn a_change_spreads_in_logarithmic_time() {
 
 #[test]
 fn every_crash_is_noticed() {
+    let scenario = scenarios::crashes(6, MAX_ROUNDS);
+    run(&scenario, "every_crash_is_noticed", 1);
     driver::check(Rule::Crashes, 0..39);
 }
 
