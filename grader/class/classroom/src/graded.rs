@@ -90,7 +90,7 @@ impl<'a> Graded<'a> {
                     attempts
                         .values()
                         .flatten()
-                        .any(|it| then.differs_on(now, it))
+                        .any(|it| then.differs_on(now, &it.verdict.submission, it.commit.is_some()))
                 });
         let outdated_because = match used {
             _ if attempts.is_empty() => None,

@@ -8,8 +8,6 @@ use serde::{Deserialize, Serialize};
 use source::Files;
 use verdict::grade::digest_of;
 
-use crate::Attempt;
-
 /// What an instructor has chosen for the grading of an exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct GradedWith {
@@ -35,12 +33,10 @@ pub struct Selection {
 }
 
 impl Selection {
-    /// Returns whether the `other` settings may select other work than this `attempt`.
-    pub fn differs_on(&self, other: &Self, attempt: &Attempt) -> bool {
-        let label = &attempt.verdict.submission;
+    /// Returns whether the `other` settings may select other work in the submission `label`.
+    pub fn differs_on(&self, other: &Self, label: &str, is_pushed: bool) -> bool {
         self.folders.get(label) != other.folders.get(label)
-            || attempt.commit.is_some()
-                && (self.branch != other.branch || self.pushes != other.pushes)
+            || is_pushed && (self.branch != other.branch || self.pushes != other.pushes)
     }
 }
 

@@ -105,7 +105,7 @@ fn an_extension_in_moodle_counts() {
         Participant 11,Ada Example,ada@example.org,\
         \"Submitted for grading - Extension granted until: Monday, 12 October 2026, 11:59 PM\",,\
         100.00,Yes,\"Wednesday, 7 October 2026, 2:03 PM\",-,\n\
-        Participant 12,Bob Sample,bob@example.org,Submitted for grading,,\
+        Participant 12,Bob Sample,bob@example.org,Submitted for grading - 1 day 14 hours late,,\
         100.00,Yes,\"Wednesday, 7 October 2026, 2:03 PM\",-,\n";
     let graded = class.grade(&[sheet]);
     assert_eq!(graded.points("Ada Example"), Some("100"));
