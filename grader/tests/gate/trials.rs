@@ -63,7 +63,6 @@ fn a_complete_exercise_needs_more() {
         "tests/campaign.rs: is missing",
         "mutants/survivors.txt: is missing",
         "half-is-a-majority.patch: has no line `Costs:`",
-        "the public tests: name no section",
         "has a test without a time limit",
         "hints.json: `decisions::a_majority_decides` has the hints []",
     ] {

@@ -9,7 +9,6 @@ use builds::report::{Check, ExerciseReport};
 use course::{Course, Exercise, SIMULATION};
 use generate::generated::relative_path;
 use mutation::mutant::{self, Cost, DiesBy, SURVIVORS_FILE};
-use starter::public_tests;
 use texts::handout::{self, Handout};
 use texts::lesson;
 
@@ -46,17 +45,7 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
         }
     }
 
-    // The static checks report a suite in which only some tests lack a section.
     let files = exercise.public_files().unwrap_or_default();
-    if let Ok(handout) = Handout::read(&exercise.handout_path())
-        && let [first, ..] = &public_tests::list(&files, &handout)[..]
-        && first.section.is_none()
-    {
-        let message = "name no section of the handout; begin each doc comment like `/// Section \
-                       1.4.`";
-        report.breach(Check::PublicTests, "the public tests", message);
-    }
-
     let is_unlimited = |line: &str| line == "#[test]" || line.starts_with("#[tokio::test");
     for (path, text) in &files {
         if text.lines().any(is_unlimited) {
