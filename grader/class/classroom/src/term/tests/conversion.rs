@@ -36,7 +36,9 @@ fn each_format_keeps_its_points_and_its_settings() {
             "{text}"
         );
         assert_eq!(text.contains("Europe/Berlin"), format >= 8, "{text}");
-        let settings = term.setup.graded_with("quorum").unwrap();
+        let mut settings = term.setup.graded_with("quorum").unwrap();
+        // No older format recorded which work was read.
+        settings.selection = None;
         assert_eq!(
             settings.seed.as_deref(),
             (format >= 5).then_some("our secret")
