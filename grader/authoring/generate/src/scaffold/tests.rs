@@ -231,7 +231,8 @@ fn nothing_is_overwritten() {
     let (_folder, course) = course();
     write(course.root(), "spec/vote-count.contract.rs", "mine");
     let error = new(&course, "vote-count").unwrap_err();
-    assert_matches!(&error, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs")
+    assert_matches!(
+        &error, ScaffoldError::Taken { path } if path.ends_with("vote-count.contract.rs")
     );
     assert!(!course.folder_of("vote-count").exists());
     write(course.root(), "crates/leader-lease/notes.md", "mine");

@@ -79,7 +79,7 @@ impl Setup {
         Ok(lines)
     }
 
-    /// Keeps the late penalties in exercises for which the platform has called nobody late.
+    /// Keeps the late penalties in exercises for which the platform has called no student late.
     fn keep_penalties(&mut self, remembered: &Remembered) {
         for (name, last) in &remembered.last_on_time {
             let due = self

@@ -74,7 +74,8 @@ fn a_new_address_or_name_is_the_same_student_and_another_name_a_question() {
     ];
     let found = identify(&class(), &now, Contradiction::Ask);
     assert_eq!(found[0], same(1));
-    assert_matches!(&found[1], Identity::Unclear(why) if why.contains("Bob Sample with the id `1002`")
+    assert_matches!(
+        &found[1], Identity::Unclear(why) if why.contains("Bob Sample with the id `1002`")
     );
     let found = identify(&class(), &now, Contradiction::TrustTheList);
     assert_eq!(found[1], same(2));
