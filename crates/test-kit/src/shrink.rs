@@ -1,5 +1,14 @@
 //! Shortens a failing list of steps.
 
+/// The environment variable that turns shrinking off when it is `0`. The course's tools set it where it
+/// only matters whether a test fails.
+const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
+
+/// Returns whether failures are to be shrunk.
+pub(crate) fn is_wanted() -> bool {
+    std::env::var_os(SHRINK_VARIABLE).is_none_or(|value| value != "0")
+}
+
 /// Plays the `steps`.
 ///
 /// # Errors
@@ -13,9 +22,11 @@ pub fn shrink<T: Clone, E>(
     let Err(mut error) = play(&steps) else {
         return Ok(());
     };
-    remove_steps(&mut steps, |shorter| {
-        Some(play(shorter).map_err(|simpler| error = simpler).is_err())
-    });
+    if is_wanted() {
+        remove_steps(&mut steps, |shorter| {
+            Some(play(shorter).map_err(|simpler| error = simpler).is_err())
+        });
+    }
     Err((steps, error))
 }
 

@@ -105,3 +105,12 @@ fn a_history_that_panics_is_shrunk_to_the_same_panic() {
         "the panic after [0, 300]"
     );
 }
+
+#[test]
+fn a_failure_is_not_shrunk_if_the_tools_say_so() {
+    let test = "a_failure_in_a_long_history_is_shrunk_to_the_steps_that_matter";
+    let mut program = std::process::Command::new(std::env::current_exe().unwrap());
+    let output = program.arg(test).env("SPLITBRAIN_SHRINK", "0").output();
+    let report = String::from_utf8_lossy_owned(output.unwrap().stdout);
+    assert!(report.contains("\n  step 2999\n"), "{report}");
+}
