@@ -223,6 +223,8 @@ fn each_thread_finds_its_span_after_its_flush(yields: usize, max_rounds: usize) 
                     if round >= MIN_ROUNDS && Instant::now() > deadline {
                         break;
                     }
+                    // A thread that wakes up interrupts another at any point, even on one core.
+                    thread::sleep(Duration::from_micros(1));
                     let name = format!("{number}-{round}");
                     drop(tracer.span(name.as_str()).start());
                     tracer.flush();

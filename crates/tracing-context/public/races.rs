@@ -282,6 +282,8 @@ fn many_flushes_find_their_spans(run: &Run) {
         while Instant::now() < deadline
             && let number @ ..10_000 = next_number.fetch_add(1, Ordering::Relaxed)
         {
+            // A thread that wakes up interrupts another at any point, even on one core.
+            thread::sleep(Duration::from_micros(1));
             end_spans(&tracer, number..number + 1);
             tracer.flush();
             assert!(

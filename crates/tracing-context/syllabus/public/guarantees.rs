@@ -79,6 +79,8 @@ fn racing_flushes_find_their_spans() {
     let is_exported = |name: &str| names.0.lock().unwrap().remove(name);
     let work = || {
         while Instant::now() < deadline {
+            // A thread that wakes up interrupts another at any point, even on one core.
+            thread::sleep(Duration::from_micros(1));
             let name = next_number.fetch_add(1, Ordering::SeqCst).to_string();
             call(&|| drop(tracer.span(name.as_str()).start()));
             call(&|| tracer.flush());
