@@ -119,8 +119,8 @@ enum Outcome {
     Unchanged,
     /// The platform has all grades already.
     NothingToUpload,
-    /// The grades have changed since an upload was made from this export. The platform may have got
-    /// that, and would then skip or mistake the rows of another.
+    /// An upload from this export is outdated or gone. The platform may have got that, and would then
+    /// skip or mistake the rows of another.
     ExportIsUsed,
     Filled(Filled),
 }
@@ -222,11 +222,11 @@ impl Uploads {
             let used = gradebook.used_exports(name)?;
             if !upload.is_requested {
                 let is_used = used.iter().any(|it| it.export == now.export);
-                let last = used
-                    .iter()
-                    .rfind(|it| it.export.starts_with(&upload.export.digest));
+                let source = upload.source();
+                let last = used.iter().rfind(|it| it.export.starts_with(&source));
                 let overwrites = flags.overwrite_all || !flags.overwrite.is_empty();
-                if !overwrites && last.is_some_and(|it| it.grades == now.grades) {
+                let is_current = last.is_some_and(|it| it.grades == now.grades);
+                if !overwrites && is_current && upload.to.is_file() {
                     // A copy has another date, but it is as used as its original.
                     if !is_used {
                         gradebook.keep_used_export(name, &now)?;
@@ -295,8 +295,8 @@ impl Uploads {
                 upload.to.display()
             )),
             Outcome::ExportIsUsed => Some(format!(
-                "The grades for {} have changed since {} was filled in. Download that file again, \
-                 even if you have uploaded nothing yet, and repeat this command.",
+                "A new upload for {} needs a new {}, which was filled in before. Download that file \
+                 again, even if you have uploaded nothing yet, and repeat this command.",
                 upload.exercise,
                 upload.export.path.display()
             )),
@@ -307,13 +307,18 @@ impl Uploads {
 }
 
 impl Upload {
+    /// Identifies the contents of the export, and the assignment in it that gets the grades.
+    fn source(&self) -> String {
+        format!("{} {:?} ", self.export.digest, self.column)
+    }
+
     /// Tells the export from every other download of it. If nothing was uploaded in between, a new one has
     /// the same contents, and only its date differs. No mark depends on this.
     fn identify_export(&self) -> String {
         let saved = self.export.path.metadata().and_then(|file| file.modified());
         format!(
-            "{} {:?}",
-            self.export.digest,
+            "{}{:?}",
+            self.source(),
             saved.ok().and_then(|it| jiff::Timestamp::try_from(it).ok())
         )
     }

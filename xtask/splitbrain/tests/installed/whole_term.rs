@@ -29,6 +29,12 @@ fn an_upload_is_written_only_for_new_grades_and_from_a_new_worksheet() {
     school.write("hw.csv", &school.read("hw.csv"));
     assert!(!school.check(GRADE, 0, "").contains(UPLOAD));
 
+    // An upload that is lost comes back with the next worksheet.
+    fs::remove_file(school.path(UPLOAD)).unwrap();
+    school.check(GRADE, 0, "Download that file again");
+    school.write("hw.csv", &school.read("hw.csv"));
+    school.check(GRADE, 0, &format!("Upload {UPLOAD}"));
+
     // Ada's grade changes after the upload, which Moodle may have got.
     let uploaded = school.read(UPLOAD);
     school.succeed("correct ada@example.org quorum 80 --reason appeal");
