@@ -10,6 +10,7 @@ use commands::args::CollectArgs;
 use commands::exit::{Failure, SETUP_FAULT, SUCCESS};
 use commands::output;
 use gradebook::Rules;
+use gradebook::rules::Inputs;
 use jiff::Timestamp;
 use platforms::download::push_log::{self, Push, as_cell, key};
 use processes::parallel;
@@ -60,13 +61,13 @@ pub fn run(arguments: &CollectArgs) -> Result<u8, Failure> {
         .listed_exercises()
         .filter_map(|name| rules.inputs(name));
     let wanted: BTreeSet<(PathBuf, String)> = inputs
-        .filter(|it| is_for_repositories(&it.download))
+        .filter(|it| is_for_repositories(it, &rules))
         .filter_map(|it| Some((it.download, it.prefix?.to_lowercase())))
         .collect();
     let Some(log) = rules.push_log().filter(|_| !wanted.is_empty()) else {
         return Err(Failure::usage(format!(
-            "{} needs the section [git], and an exercise with `download` and `prefix`; docs/git.md \
-             has an example",
+            "{} needs the section [git], and an exercise with `prefix` whose `download` is empty or has \
+             repositories; docs/git.md has an example",
             location.rules.display()
         )));
     };
@@ -96,13 +97,18 @@ pub fn run(arguments: &CollectArgs) -> Result<u8, Failure> {
             let copies = prepare(folder).map_err(|error| {
                 Failure::setup(format!("cannot create {}: {error}", folder.display()))
             })?;
-            tasks.extend(repositories.into_iter().map(|it| {
-                let copy = copies.get(&key(&it.name)).cloned();
-                (
-                    it,
-                    copy.unwrap_or_else(|| folder.join(format!("{}.git", it.name))),
-                )
-            }));
+            for repository in repositories {
+                let copy = copies.get(&key(&repository.name)).cloned();
+                let copy = copy.unwrap_or_else(|| folder.join(format!("{}.git", repository.name)));
+                if copy.join(".git").is_dir() {
+                    return Err(Failure::usage(format!(
+                        "{} is a clone with a work tree, but `collect` keeps its own copies; move \
+                         it out of that folder",
+                        copy.display()
+                    )));
+                }
+                tasks.push((repository, copy));
+            }
         }
     }
     if tasks.is_empty() {
@@ -162,15 +168,19 @@ pub fn run(arguments: &CollectArgs) -> Result<u8, Failure> {
     Ok(if failed > 0 { SETUP_FAULT } else { SUCCESS })
 }
 
-/// Returns whether a download can take repositories. An exercise on a platform may inherit the prefix too.
-fn is_for_repositories(download: &Path) -> bool {
-    let entries: Vec<_> = std::fs::read_dir(download)
-        .into_iter()
+/// Returns whether a download can take repositories. An exercise on a platform inherits the class's
+/// prefix too, and its own folder may not have been downloaded yet.
+fn is_for_repositories(inputs: &Inputs, rules: &Rules) -> bool {
+    let entries = std::fs::read_dir(&inputs.download).into_iter().flatten();
+    let visible = entries
         .flatten()
-        .flatten()
-        .collect();
-    !is_archive(download)
-        && (entries.is_empty() || entries.iter().any(|it| is_repository(&it.path())))
+        .filter(|it| !it.file_name().as_encoded_bytes().starts_with(b"."));
+    let paths: Vec<PathBuf> = visible.map(|it| it.path()).collect();
+    let is_elsewhere = rules.common_download().is_some_and(|(download, prefix)| {
+        download != inputs.download && inputs.prefix.as_deref() == Some(prefix)
+    });
+    !is_archive(&inputs.download)
+        && (paths.is_empty() && !is_elsewhere || paths.iter().any(|it| is_repository(it)))
 }
 
 /// Makes `folder` private, and returns the copies in it by their keys. GitHub's names have no case.
@@ -178,8 +188,8 @@ fn prepare(folder: &Path) -> io::Result<HashMap<String, PathBuf>> {
     private::create_dir_all(folder)?;
     private::restrict(folder);
     let entries = std::fs::read_dir(folder)?.flatten();
-    let bare = entries.filter(|it| it.path().join("objects").is_dir());
-    Ok(bare
+    let copies = entries.filter(|it| is_repository(&it.path()));
+    Ok(copies
         .map(|it| (key(&it.file_name().to_string_lossy()), it.path()))
         .collect())
 }

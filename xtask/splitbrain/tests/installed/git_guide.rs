@@ -271,7 +271,8 @@ fn collecting_only_adds_rows_and_keeps_everything_private() {
     );
 
     guide.prepare("laptop");
-    let on_moodle = "[exercises.leases]\ndownload = 'hw2.zip'\n";
+    school.write("laptop/repositories/.DS_Store", "");
+    let on_moodle = "[exercises.leases]\ndownload = 'hw2'\n";
     school.write(
         "laptop/class.toml",
         &(school.read("laptop/class.toml") + on_moodle),
@@ -281,7 +282,7 @@ fn collecting_only_adds_rows_and_keeps_everything_private() {
     guide.follow("laptop", &["## From GitHub"]);
     assert_eq!(school.read("laptop/pushes.csv"), log);
     assert!(!school.path("laptop/repositories/other.git").exists());
-    assert!(!school.path("laptop/hw2.zip").exists());
+    assert!(!school.path("laptop/hw2").exists());
     for name in ["laptop/repositories", "laptop/pushes.csv"] {
         let mode = fs::metadata(school.path(name))
             .unwrap()

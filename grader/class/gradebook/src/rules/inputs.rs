@@ -26,6 +26,12 @@ impl Rules {
         })
     }
 
+    /// Returns the `download` and the `prefix` at the top of the file, if it has both.
+    pub fn common_download(&self) -> Option<(PathBuf, &str)> {
+        let download = self.beside(self.common.download.as_ref()?);
+        Some((download, self.common.prefix.as_deref()?))
+    }
+
     /// Returns the rosters that the rules name for an exercise.
     pub fn rosters(&self, exercise: &str) -> Vec<PathBuf> {
         match self.setting(exercise, |terms| terms.roster.clone()) {
