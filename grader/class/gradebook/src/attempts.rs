@@ -80,7 +80,8 @@ pub struct Attempt {
     pub is_time_reused: bool,
     /// Whether the platform marks it as late.
     pub late: Option<bool>,
-    /// Canvas's number for the last upload of this code.
+    /// Canvas's number for the last upload of this code. A negative number is only a presumed order,
+    /// which holds until a download puts it in doubt.
     pub upload_number: Option<i64>,
     /// Whether it was in the download that was last read for this student.
     pub is_current: bool,

@@ -414,9 +414,10 @@ UPDATE enrolment SET extended_until = (
 ALTER TABLE enrolment DROP COLUMN downloaded_at;
 ALTER TABLE attempt DROP COLUMN extended_until;
 
--- Canvas's number for the upload. Among older attempts, the one from the newest download is the last.
+-- Canvas's number for the upload. Older attempts get a presumed order, in which the one from the
+-- newest download is the last.
 ALTER TABLE attempt ADD COLUMN upload_number INTEGER;
-UPDATE attempt SET upload_number = number + 10000 * is_current;
+UPDATE attempt SET upload_number = number - 10000 * (2 - is_current);
 -- Whether a download without a log of pushes has had this code.
 ALTER TABLE attempt ADD COLUMN was_downloaded INTEGER NOT NULL DEFAULT 0;
 UPDATE attempt SET was_downloaded = timed_by IS NOT NULL OR pushes = '[]';

@@ -62,6 +62,20 @@ fn store_attempt(
         None => Stored::after(&others, &submission.content),
     };
 
+    // A presumed order cannot place code that comes back, nor new code without a number.
+    let numbers = others.iter().filter_map(|it| it.upload_number);
+    let last_presumed = numbers.filter(|number| *number < 0).max();
+    if (known.is_some() || submission.upload_number.is_none())
+        && last_presumed > attempt.upload_number
+    {
+        tx.prepare_cached(
+            "UPDATE attempt SET upload_number = NULL \
+             WHERE student = ? AND +exercise = ? AND upload_number < 0",
+        )?
+        .execute(params![student, submission.exercise])?;
+        attempt.upload_number.take_if(|number| *number < 0);
+    }
+
     if contradiction == Contradiction::TrustTheList && submission.handed_in_at.is_some() {
         // Blackboard's download can have every attempt, and so the same code twice.
         let same_code = download.iter().filter(|it| it.content == attempt.content);

@@ -6,7 +6,7 @@ use course::Course;
 use formats::version::Version;
 use tempfile::TempDir;
 
-use super::{attempts_at, attempts_of, new_gradebook};
+use super::{attempts_at, attempts_of, handed_in, new_gradebook, record};
 use crate::migrate::VERSION;
 use crate::{Basis, Gradebook, MarkValue, PlatformGrade, Ungraded};
 
@@ -145,6 +145,27 @@ fn the_facts_that_format_8_added_are_read_from_its_sample() {
     assert!(pushed.commit.unwrap().starts_with("5d1c0ffee0"));
     let other = book.with_other_version("leases", Version::Syllabus);
     assert_eq!(other.unwrap(), [].into());
+}
+
+#[test]
+fn the_presumed_order_of_old_attempts_holds_until_a_download_puts_it_in_doubt() {
+    let has_numbers_after = |content: &str, upload_number| {
+        let (_folder, mut book) = open(FORMATS[7], "");
+        let ada = book.student("ada@example.org").unwrap().key;
+        let mut submission = handed_in(content, 50.0, None);
+        submission.upload_number = upload_number;
+        record(&mut book, ada, submission);
+        let attempts = attempts_of(&book, ada).into_iter();
+        attempts
+            .map(|it| it.upload_number.is_some())
+            .collect::<Vec<_>>()
+    };
+    // Ada's attempts are `a` and then `b`.
+    assert_eq!(has_numbers_after("b", None), [true, true]);
+    assert_eq!(has_numbers_after("c", Some(99017)), [true, true, true]);
+    assert_eq!(has_numbers_after("a", Some(99017)), [true, false]);
+    assert_eq!(has_numbers_after("a", None), [false, false]);
+    assert_eq!(has_numbers_after("c", None), [false, false, false]);
 }
 
 #[test]
