@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::io::{Cursor, Read};
 
-use calamine::{Data, Range, Reader, SheetVisible, Sheets, StyleRange};
+use calamine::{Data, Range, Reader, SheetType, SheetVisible, Sheets, StyleRange};
 use zip::ZipArchive;
 
 use super::records::Lines;
@@ -21,7 +21,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Table, TableError> {
         .map_err(|_| TableError::Workbook("is an archive or a damaged workbook".to_owned()))?;
     let mut first: Option<(String, Table)> = None;
     for sheet in workbook.sheets_metadata().to_vec() {
-        if sheet.visible != SheetVisible::Visible {
+        if sheet.visible != SheetVisible::Visible || sheet.typ != SheetType::WorkSheet {
             continue;
         }
         let cells = workbook.worksheet_range(&sheet.name).map_err(damaged)?;

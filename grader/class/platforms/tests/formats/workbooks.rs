@@ -41,6 +41,13 @@ fn a_percentage_is_never_read_as_a_fraction_of_a_point() {
     assert!(error.to_string().contains("has percentages"), "{error}");
 }
 
+/// This workbook is from openpyxl, because LibreOffice has no such sheets.
+#[test]
+fn a_sheet_with_only_a_chart_is_left_out() {
+    let table = Table::from_bytes(include_bytes!("workbooks/chart.xlsx")).unwrap();
+    assert_eq!([table.cell(0, 0), table.cell(0, 1)], ["Ada", "17"]);
+}
+
 #[test]
 fn the_errors_of_spreadsheets_are_known_in_many_languages() {
     let errors =
