@@ -28,8 +28,9 @@ const EXAMPLE: &str = r#"Example, with each command in its own terminal:
 There is a guide in crates/nodes/README.md."#;
 
 const RECOVERY: &str = "\
-If no other node is intact, copy this folder to a safe place, delete orders.owner and orders.seal,
-and start this node again. Unless the log is unreadable, it keeps the orders that are left in it.
+If no other node is intact, stop all nodes, and copy their folders to a safe place. In each folder,
+delete orders.cluster, orders.owner and orders.seal. Then start the nodes again. Each one keeps the
+orders that are left in its log, unless that is unreadable.
 Otherwise, start this node with --rejoin and an empty folder, and the others will send it its orders.
 That loses nothing unless another node is damaged too, in which case the node waits, and says what
 going on would lose. Do not restore a backup, because the node could then give out an id again.";

@@ -29,9 +29,10 @@ const NO_LEADER: &str = "that node is not a leader, or runs an earlier release; 
                          and to upgrade, stop all nodes first";
 
 const PROMOTE_OR_FOLLOW: &str = "\
-Check the leader's --data-dir. If that is right, promote this node instead, as \"Recover a damaged
-node\" in crates/nodes/README.md describes. To give up those writes and deletes, move this node's
-folder aside, and start it with an empty one.";
+Check the leader's --data-dir. If that is right, and clients have written to the leader, keep it:
+move this node's folder aside, and start it with an empty one, which gives up what the leader lacks.
+If the leader has nothing new, promote this node instead, as \"Recover a damaged node\" in
+crates/nodes/README.md describes. That gives up any write that only the leader has.";
 
 /// A follower's connection to its leader.
 #[derive(Clone)]
@@ -152,8 +153,9 @@ impl CheckedLeader {
         let path = self.folder.join(name);
         storage::write_atomically(&path, &bytes)?;
         Ok(format!(
-            "\nThe leader lacks {} of this node's orders, or has another version of them. To \
-             restore one,\nPOST its line in {} to /collections/orders at the leader.",
+            "\nThe leader lacks {} of this node's orders, or has another version of them. Unless a \
+             client has\nchanged or deleted one since, restore it with a POST of its line in {} \
+             to\n/collections/orders at the leader.",
             lines.len(),
             path.display()
         ))

@@ -107,13 +107,13 @@ async fn a_folder_that_was_replaced_stays_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_copy_survives_the_advice_for_a_damaged_file_beside_it() {
     let only_this = "this file";
-    let both = "delete orders.owner and orders.seal";
+    let all = "delete orders.cluster, orders.owner and orders.seal";
     for (kind, damaged, advice, deleted) in [
         (Kind::Raft, "owner", only_this, &["owner"][..]),
         (Kind::Raft, "cluster", only_this, &["cluster"]),
         (Kind::Feed, "owner", only_this, &["owner"]),
         (Kind::Orders, "cluster", only_this, &["cluster"]),
-        (Kind::Orders, "seal", both, &["owner", "seal"]),
+        (Kind::Orders, "seal", all, &["cluster", "owner", "seal"]),
     ] {
         println!("{kind:?}, {damaged}");
         let mut trio = Trio::running(kind).await;
