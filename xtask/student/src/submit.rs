@@ -36,7 +36,7 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
     let mut documents = Vec::new();
     let mut left_out = Vec::new();
     for path in other_files(&folder, &packed) {
-        if exercise.has_no_markers || !is_document(&path) {
+        if !is_document(&path) {
             left_out.push(path);
             continue;
         }

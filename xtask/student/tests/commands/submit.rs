@@ -29,7 +29,7 @@ fn the_grader_reads_the_same_files_from_the_zip_as_from_the_folder() {
 }
 
 #[test]
-fn documents_are_packed_unless_the_class_is_known_to_have_no_markers() {
+fn documents_are_packed() {
     let workspace = Workspace::new();
     workspace.solve("nodes / 2 + 1");
     workspace.write("crates/quorum/docs/design.pdf", b"%PDF\xff");
@@ -45,15 +45,6 @@ fn documents_are_packed_unless_the_class_is_known_to_have_no_markers() {
     let expected = [("docs/design.pdf".to_owned(), b"%PDF\xff".to_vec())].into();
     assert_eq!(documents("quorum.zip"), expected);
     assert_eq!(documents("crates/quorum"), expected);
-
-    let course = workspace
-        .course()
-        .with_class_specs("class.toml".as_ref(), &[].into());
-    starter::export::renew(&course.unwrap(), &[], &workspace.root()).unwrap();
-    workspace
-        .run("submit")
-        .expect(0, &["Left out, not graded: docs/design.pdf"]);
-    assert_eq!(documents("quorum.zip"), [].into());
 }
 
 #[test]

@@ -168,10 +168,7 @@ fn data_files(
         }
         let steps = exercise.features()?.steps;
         let last_with_stubs = steps.iter().rposition(|step| !step.functions.is_empty());
-        let besides = course.besides_tests(&exercise.name);
         Ok::<_, ExportError>(catalogue::Exercise {
-            has_no_markers: course.class_rules().is_some()
-                && besides.is_none_or(|it| it.by_hand.is_empty()),
             spec: exercise.spec.for_students(),
             starter: catalogue::checksum(&library),
             public_tests: tests,
