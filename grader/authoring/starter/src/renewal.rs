@@ -88,7 +88,8 @@ pub fn describe_versions(course: &Course, exported: &export::Exported, to: &Path
     missing.retain(|name| exported.unavailable.iter().any(|it| it == name));
     let missing_heading = match record.course {
         Some(_) => {
-            "these are left out, because they build on full versions; `start --full` adds them"
+            "these are left out, because they build on full versions; after `start --full`, \
+             `cargo xtask next EXERCISE` adds one"
         }
         None => "these are left out, because they build on full versions",
     };

@@ -72,9 +72,11 @@ pub(super) fn apply(
     for name in present {
         carry_over_results(workspace, earlier, &mut record, name, files);
     }
-    record.versions = super::versions(course, exercises);
+    record.versions = super::versions(course, exercises, &record);
     let mut renewal = summarise(workspace, earlier, &record, present, files);
-    for (name, before) in super::migrate::versions_in(workspace) {
+    let mut earlier_versions = super::migrate::versions_in(workspace);
+    earlier_versions.retain(|name, _| present.contains(name));
+    for (name, before) in earlier_versions {
         let before = undo::exported_version(&earlier.record, &name).unwrap_or(before);
         if let Some(&now) = record.versions.get(&name).filter(|now| **now != before) {
             record.first_versions.entry(name.clone()).or_insert(before);

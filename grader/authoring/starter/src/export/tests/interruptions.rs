@@ -370,7 +370,7 @@ fn full_is_said_to_bring_back_only_what_it_will() {
     assert!(!start(Syllabus).contains("later"), "it was never wanted");
 
     fixture.reset(&Files::new());
-    assert!(start(Syllabus).ends_with("`start --full` adds them: later\n"));
+    assert!(start(Syllabus).ends_with("`cargo xtask next EXERCISE` adds one: later\n"));
     start(Full);
     assert!(start(Syllabus).ends_with("`--full` brings them back: later\n"));
 }

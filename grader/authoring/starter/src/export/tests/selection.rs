@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use formats::exported::{CourseLink, Record};
 use formats::text::numbered_heading;
+use formats::version::Version;
 use test_support::fixtures::real_course;
 
-use crate::export::{Selection, assemble};
+use crate::export::{Selection, assemble, versions};
 
 fn wanted(selection: &Selection) -> BTreeSet<String> {
     let wanted = selection.wanted(&real_course()).unwrap();
@@ -86,4 +87,18 @@ fn the_store_of_the_lock_is_left_to_the_learner() {
     let example = &files["crates/distributed-lock/examples/fenced_resource.rs"];
     assert!(example.contains("Make it refuse an old token"), "{example}");
     assert!(!example.contains("greatest_token"), "{example}");
+}
+
+#[test]
+fn a_learners_choice_of_version_holds_for_exercises_that_are_added_later() {
+    let course = real_course().choosing(Version::Syllabus, &[]).unwrap();
+    let later = |course_link| {
+        let record = Record {
+            course: course_link,
+            ..Record::default()
+        };
+        versions(&course, &["raft-core".to_owned()], &record).remove("vector-clock")
+    };
+    assert_eq!(later(Some(CourseLink::default())), Some(Version::Syllabus));
+    assert_eq!(later(None), None, "a class's workspace");
 }
