@@ -101,7 +101,10 @@ fn read_and_grade(
                     return examiner.examine_reference(&exercise, &origin, submission);
                 };
                 let mut verdict = examiner.examine(&exercise, &origin, submission.clone());
-                if let (Ok(hand_in), Ok(sources)) = (hand_in, &submission) {
+                // A learner's workspace has chosen the version, and they may still be moving to it.
+                if !course.is_for_own_code()
+                    && let (Ok(hand_in), Ok(sources)) = (hand_in, &submission)
+                {
                     let stated = hand_in.stated_version(sources);
                     let files = &sources.files;
                     if note_other_version(&mut verdict, course, &exercise, files, stated)

@@ -124,7 +124,7 @@ fn frames(group: &FailureGroup<'_>, rerun: &Rerun, files: &Files) -> Vec<Place> 
         let indent = line.and_then(|line| line.find(|first: char| !first.is_whitespace()));
         frame.column = frame.column.max(indent.unwrap_or(0) as u32 + 1);
     }
-    // An endless loop is usually interrupted inside a function that it calls. WhoseFault the loop, since
+    // An endless loop is usually interrupted inside a function that it calls. Blame the loop, since
     // that function does return.
     let mut loops = frames.iter().enumerate().filter_map(|(depth, frame)| {
         Some((depth, Enclosing::of(text_of(files, frame), frame).in_loop?))
