@@ -45,6 +45,8 @@ impl TestBinary {
     pub fn program_of(&self, test: &PublicTest) -> Program {
         // The program's own limits decide, so those of `test-kit` must not end the test earlier.
         let program = self.program.with(STEP_SECONDS_VARIABLE, u32::MAX);
+        // A shell that is still set to repeat one run must not make the test skip the others.
+        let program = program.with("SPLITBRAIN_RUN", "");
         let mut program = program.with("SPLITBRAIN_MEMORY_MIB", program.memory_mib);
         let name = format!("{}::{}", self.module, test.name);
         let arguments = [
