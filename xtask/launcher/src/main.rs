@@ -20,6 +20,9 @@ use std::process::{Command, ExitCode};
 use cargo::LaunchError;
 use program::Program;
 
+/// Names a file in which a workspace wants the program's path, to start it directly next time.
+const NOTE_VARIABLE: &str = "SPLITBRAIN_PROGRAM_NOTE";
+
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
     // Prefer the value at run time, which is correct even if the folder has moved since this
@@ -46,6 +49,10 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     }
     let chosen = Program::choose(root, arguments);
     let program = cargo::build_program(root, chosen)?;
+    if let Some(note) = std::env::var_os(NOTE_VARIABLE) {
+        // Ignore an error: without this note, the workspace comes through Cargo again.
+        let _ = std::fs::write(note, program.as_os_str().as_encoded_bytes());
+    }
     let writes_workspace = |verb: &OsString| verb == "start" || verb == "add-exercise";
     if chosen != Program::Start || !writes_workspace(&arguments[0]) {
         return replace_process(&program, arguments);

@@ -5,6 +5,7 @@
 
 mod last_grade;
 mod link;
+mod shortcut;
 
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -37,7 +38,7 @@ pub fn record_grade(
     exercise: &Exercise,
     verbose: bool,
 ) -> Result<u8, Failure> {
-    let mut program = link::program(
+    let mut program = link::grader(
         workspace,
         "your instructor grades this workspace, but you can run the public tests with `check`",
     )?;
