@@ -1,5 +1,7 @@
 //! Criterion "commit and apply": the majority stays available, and all nodes apply the same events.
 
+use std::ops::Range;
+
 use testbed::{check_eq, ms, no_progress};
 use tokio::time::{Duration, Instant, sleep, timeout};
 
@@ -240,8 +242,30 @@ async fn a_minority_promises_neither_success_nor_failure_falsely() {
     }
 }
 
+/// The `absent` nodes are down from the start. The others must create a product without them, and
+/// bring them up to date when they arrive.
+async fn a_bare_majority_starts_alone(nodes: usize, absent: Range<usize>) {
+    let mut cluster = TestCluster::configured(nodes, |_, _| {});
+    for node in absent.clone() {
+        cluster.crash(node);
+    }
+    let goal = "a node of a new cluster leads";
+    let has_leader = async |cluster: &TestCluster| cluster.latest_leader().is_some();
+    cluster.until(goal, has_leader).await;
+    cluster.leader().await;
+
+    for node in absent {
+        cluster.machines.start(node);
+    }
+    cluster.agreement().await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn any_majority_that_returns_serves_again() {
+    for (nodes, absent) in [(3, 0..1), (4, 3..4), (5, 0..2)] {
+        a_bare_majority_starts_alone(nodes, absent).await;
+    }
+
     for returning in 0..2 {
         let mut cluster = TestCluster::new(3).await;
         // Let the timers from the election expire.

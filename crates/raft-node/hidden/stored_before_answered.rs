@@ -68,8 +68,8 @@ async fn a_leader_whose_disk_is_full_acknowledges_nothing() {
 
 #[tokio::test(start_paused = true)]
 async fn what_was_acknowledged_survives_a_power_cut_at_all_nodes() {
-    for round in 0..2 {
-        let mut cluster = TestCluster::new(3).await;
+    for (round, nodes) in [3, 4].into_iter().enumerate() {
+        let mut cluster = TestCluster::new(nodes).await;
         let leader = cluster.leader().await;
         let mut created = Vec::new();
         for n in 0..5 + round {
@@ -79,10 +79,10 @@ async fn what_was_acknowledged_survives_a_power_cut_at_all_nodes() {
             created.push(name);
         }
 
-        for node in 0..3 {
+        for node in cluster.nodes() {
             cluster.machines.kill(node, round as u64);
         }
-        for node in 0..3 {
+        for node in cluster.nodes() {
             cluster.machines.start(node);
         }
 

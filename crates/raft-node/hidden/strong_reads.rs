@@ -98,7 +98,7 @@ async fn a_leader_that_was_cut_off_shows_no_old_price() {
 }
 
 /// Cuts off the largest minority that includes the leader. `default` is the nodes'
-/// `read_consistency`.
+/// `read_consistency`. The bare majority that remains must go on answering.
 async fn the_minority_refuses_strong_reads(nodes: usize, default: ReadConsistency) {
     let timeout = Arc::new(AtomicU64::new(1_500));
     let at_start = timeout.clone();
@@ -147,6 +147,13 @@ async fn the_minority_refuses_strong_reads(nodes: usize, default: ReadConsistenc
              about these changes (1.5)",
         );
     }
+
+    let goal = "the leader on the other side of the partition answers a strong read";
+    let is_served = async |cluster: &TestCluster| {
+        let leader = cluster.leader_among(&majority).await;
+        cluster.get(leader, STRONG_LIST).await.status() == 200
+    };
+    cluster.until(goal, is_served).await;
 }
 
 #[tokio::test(start_paused = true)]

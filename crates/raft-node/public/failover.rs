@@ -4,6 +4,21 @@ use tokio::time::{Duration, sleep};
 
 use super::cluster::TestCluster;
 
+/// Section 1.4.
+#[test_kit::test(start_paused = true)]
+async fn a_majority_starts_without_the_other_node() {
+    for absent in 0..3 {
+        let mut cluster = TestCluster::start(3, |_, _| {});
+        cluster.machines.kill(absent, 1);
+        sleep(Duration::from_secs(5)).await;
+        assert!(
+            cluster.has_leader().await,
+            "two of three nodes should elect a leader, although node {} has never run",
+            absent + 1
+        );
+    }
+}
+
 /// Section 1.8, hint 3.
 #[test_kit::test(start_paused = true)]
 async fn a_forwarded_request_finds_the_next_leader() {
