@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use testbed::{check, check_eq};
+use testbed::{Random, check, check_eq};
 
 use super::election_calls::election_calls;
 use super::membership_calls::membership_calls;
@@ -69,24 +69,24 @@ fn the_vote_that_completes_a_large_quorum_wins() {
     }
 }
 
-struct Case {
-    old: &'static [u64],
+struct Case<'a> {
+    old: &'a [u64],
     /// The new members, which are empty if no change is in progress.
-    new: &'static [u64],
+    new: &'a [u64],
     /// Each server with the last index that it has confirmed.
-    matched: &'static [(u64, u64)],
+    matched: &'a [(u64, u64)],
     committed: u64,
 }
 
 /// These ids collide as bit positions. The test of the essential rule leaves this case out.
-const UNUSUAL_IDS: Case = Case {
+const UNUSUAL_IDS: Case<'static> = Case {
     old: &[0, 64, u64::MAX],
     new: &[],
     matched: &[(0, 7), (64, 9)],
     committed: 7,
 };
 
-const CASES: [Case; 8] = [
+const CASES: [Case<'static>; 8] = [
     Case {
         old: &[1],
         new: &[],
@@ -169,6 +169,40 @@ fn nothing_is_decided_without_a_quorum() {
     for case in CASES {
         a_minority_decides_nothing(case);
     }
+    let mut random = Random::of("minorities");
+    for _ in 0..100 {
+        a_random_minority_decides_nothing(&mut random);
+    }
+}
+
+/// Draws the members from the servers 1 to 7, and an index that each server has confirmed.
+fn a_random_minority_decides_nothing(random: &mut Random) {
+    let mut subset = || -> Vec<u64> { (1..=7).filter(|_| random.below(3) > 0).collect() };
+    let old = subset();
+    let mut new = subset();
+    if old.is_empty() {
+        return;
+    }
+    if new == old || random.below(3) == 0 {
+        new.clear();
+    }
+    let matched: Vec<_> = (1..=7).map(|id| (id, random.below(5) as u64)).collect();
+
+    let held_by_majority = |members: &[u64]| {
+        let mut indexes: Vec<_> = members
+            .iter()
+            .map(|&id| matched[id as usize - 1].1)
+            .collect();
+        indexes.sort_unstable();
+        indexes.into_iter().rev().nth(members.len() / 2)
+    };
+    let held = [&old, &new].map(|members| held_by_majority(members));
+    a_minority_decides_nothing(Case {
+        old: &old,
+        new: &new,
+        matched: &matched,
+        committed: held.into_iter().flatten().min().unwrap_or(0),
+    });
 }
 
 fn half_of_the_votes_elect_no_leader() {
@@ -192,7 +226,7 @@ fn half_of_the_votes_elect_no_leader() {
     }
 }
 
-fn a_minority_decides_nothing(case: Case) {
+fn a_minority_decides_nothing(case: Case<'_>) {
     let Case {
         old,
         new,

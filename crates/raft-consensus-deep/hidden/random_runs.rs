@@ -156,14 +156,48 @@ impl Cluster<&mut World<Server>> {
     }
 }
 
-/// Fails if one of `runs` random runs breaks `rule`. Servers 1 to 3 found the cluster, and 4 and 5
-/// may join it.
+/// Fails if one of `runs` random runs breaks `rule`. The cluster has two to five members, or, if
+/// the workload changes them, three founders and two servers that may join.
 #[track_caller]
 pub(super) fn all_keep(test: &str, rule: Rule, workload: Workload, runs: u32) {
+    let mut sizes = vec![(3, runs)];
+    if workload.changes == 0 {
+        let tenth = runs / 10;
+        sizes = vec![(3, runs - 3 * tenth), (2, tenth), (4, tenth), (5, tenth)];
+    }
+
+    let mut applied = 0;
+    let mut is_complete = true;
+    for (size, runs) in sizes {
+        let name = match size {
+            3 => test.to_owned(),
+            _ => format!("{test}_of_{size}"),
+        };
+        match search(&name, size, rule, workload, runs) {
+            Some(commands) => applied += commands,
+            None => is_complete = false,
+        }
+    }
+
+    testbed::check(
+        applied > 0 || !is_complete,
+        &testbed::never_reached(format!(
+            "the number of commands that are applied in {runs} random runs"
+        )),
+        &applied,
+        "more than 0, because most runs have a leader for some time",
+    );
+}
+
+/// Makes the runs of a cluster with `size` founders, and returns how many commands they applied.
+/// Returns `None` if it made no runs, because another search of the test is being replayed.
+#[track_caller]
+fn search(name: &str, size: u64, rule: Rule, workload: Workload, runs: u32) -> Option<usize> {
     let shared = Rc::<RefCell<Shared>>::default();
     let applied = Cell::new(0);
+    let founders: Vec<_> = (1..=size).collect();
     let others: &[u64] = if workload.changes > 0 { &[4, 5] } else { &[] };
-    let explored = servers(&[1, 2, 3], others, &shared).explore(test, runs, |world| {
+    let explored = servers(&founders, others, &shared).explore(name, runs, |world| {
         shared.replace(Shared {
             focus: Some(rule),
             ..Shared::default()
@@ -184,14 +218,5 @@ pub(super) fn all_keep(test: &str, rule: Rule, workload: Workload, runs: u32) {
         }
         Ok(())
     });
-
-    // When another search of the test is replayed, this one makes no runs.
-    testbed::check(
-        applied.get() > 0 || explored.runs == 0,
-        &testbed::never_reached(format!(
-            "the number of commands that are applied in {runs} random runs"
-        )),
-        &applied.get(),
-        "more than 0, because most runs have a leader for some time",
-    );
+    (explored.runs > 0).then(|| applied.get())
 }

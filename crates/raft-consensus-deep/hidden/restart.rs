@@ -50,6 +50,24 @@ fn no_crash_loses_a_command() {
 #[test]
 fn the_cluster_goes_on_after_a_crash_at_any_point() {
     at_every_effect(Rule::Progress, start, script);
+    for (size, majority) in [
+        (3, &[1, 2][..]),
+        (3, &[1, 3]),
+        (3, &[2, 3]),
+        (4, &[2, 3, 4]),
+        (5, &[1, 2, 3]),
+        (5, &[3, 4, 5]),
+    ] {
+        expect_ok(a_bare_majority_starts_alone(size, majority));
+    }
+}
+
+/// Only `majority` runs at first, and must apply a command. Then the other founders start too.
+fn a_bare_majority_starts_alone(size: u64, majority: &[u64]) -> Result<u64, Broken> {
+    let founders: Vec<_> = (1..=size).collect();
+    let mut cluster = Cluster::new(&founders, &[]);
+    cluster.recover(majority)?;
+    cluster.recover(&founders)
 }
 
 #[test]

@@ -351,8 +351,8 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
         (Rule::Progress, testbed::no_progress(message))
     }
 
-    /// Runs without faults until all members of a final configuration have applied a new command,
-    /// and returns their leader.
+    /// Runs without faults until all `connected` members of a final configuration have applied a
+    /// new command, and returns their leader.
     pub(super) fn recover(&mut self, connected: &[u64]) -> Result<u64, Broken> {
         self.shared.borrow_mut().crash_after = None;
         // A leader may have to finish a change, and to leave after it: then another one takes the
@@ -372,7 +372,9 @@ impl<W: DerefMut<Target = World<Server>>> Cluster<W> {
                 }
                 let members = self.node(leader).member.members();
                 let has_it = |id: &u64| self.node(*id).machine.contains(&command);
-                if !members.joint_consensus && members.current_config.iter().all(has_it) {
+                let all = members.current_config.iter();
+                let mut reachable = all.filter(|id| connected.contains(id));
+                if !members.joint_consensus && reachable.all(has_it) {
                     return Ok(leader);
                 }
             }
