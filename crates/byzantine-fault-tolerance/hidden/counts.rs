@@ -6,7 +6,7 @@ use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{check, check_eq};
 
 use super::agreement::view_4_with_checkpoint;
-use super::drafts::{Draft, Kind, STATE, checkpoints, commit, propose};
+use super::drafts::{Draft, Kind, STATE, ViewChange, checkpoints, commit, deliver, propose};
 use crate::{
     Checkpoint, PbftMessage, PbftReplica, ViewChangeManager, accepted_result, max_faults_for_nodes,
     minimum_nodes_for_faults,
@@ -61,6 +61,33 @@ fn replies(total_nodes: u32, mut replies: Vec<Reply>) -> Call {
     Call::Replies(total_nodes, replies)
 }
 
+/// The sizes of the groups in which the essential tests count votes. They include each remainder
+/// of a division by 3.
+const SIZES: [u32; 5] = [4, 5, 6, 7, 10];
+
+fn faults_of(nodes: u32) -> u64 {
+    u64::from(nodes - 1) / 3
+}
+
+/// The size of the largest group that is not a quorum.
+fn too_few_of(nodes: u32) -> usize {
+    u64::midpoint(nodes.into(), faults_of(nodes)) as usize
+}
+
+/// A new backup that has got request 1 from primary 0, and the votes of all `backups`. It is the
+/// first of them.
+fn backup_with_votes(nodes: u32, backups: &[u64]) -> PbftReplica {
+    let mut replica = PbftReplica::new(backups[0], nodes);
+    propose(&mut replica, 1);
+    for &from in &backups[1..] {
+        Draft::new(Kind::Prepare, 0, 1, from).deliver(&mut replica);
+    }
+    for &from in [0].iter().chain(&backups[1..]) {
+        Draft::new(Kind::Commit, 0, 1, from).deliver(&mut replica);
+    }
+    replica
+}
+
 #[test]
 fn any_two_quorums_share_a_correct_replica() {
     for nodes in 4..=100 {
@@ -82,15 +109,27 @@ fn any_two_quorums_share_a_correct_replica() {
         );
     }
 
-    let mut replica = PbftReplica::new(1, 4);
-    propose(&mut replica, 1);
-    for (kind, from) in [(Kind::Prepare, 2), (Kind::Commit, 0), (Kind::Commit, 2)] {
-        Draft::new(kind, 0, 1, from).deliver(&mut replica);
+    for nodes in SIZES {
+        the_correct_replicas_commit_alone(nodes);
     }
-    let action = "the number of requests that a backup executes if replica 3 of 4 is silent";
-    let rule = "The correct replicas alone are enough for a quorum. The primary's pre-prepare is \
-                its vote, so two prepares suffice. (1.3, 1.4)";
-    check_eq(action, replica.execute().len(), 1, rule);
+}
+
+/// The silent backups are first those with the highest ids, and then those with the lowest.
+fn the_correct_replicas_commit_alone(nodes: u32) {
+    let all = u64::from(nodes);
+    let faults = faults_of(nodes);
+    for backups in [1..all - faults, 1 + faults..all] {
+        let backups: Vec<_> = backups.collect();
+        let action = format!(
+            "the number of requests that replica {} of {nodes} executes if only the primary and \
+             the backups {backups:?} vote",
+            backups[0]
+        );
+        let rule = "The correct replicas alone are enough for a quorum. The primary's pre-prepare \
+                    is its vote, so it sends no prepare. (1.3, 1.4)";
+        let executed = backup_with_votes(nodes, &backups).execute();
+        check_eq(&action, executed.len(), 1, rule);
+    }
 }
 
 #[test]
@@ -98,6 +137,55 @@ fn too_few_replicas_decide_nothing() {
     f_replies_are_no_result();
     a_repeated_request_starts_no_view();
     stray_checkpoints_are_not_stable();
+    for nodes in SIZES {
+        a_stable_checkpoint_needs_a_quorum(nodes);
+        a_new_view_needs_a_quorum(nodes);
+    }
+}
+
+fn a_stable_checkpoint_needs_a_quorum(nodes: u32) {
+    let backups: Vec<_> = (1..nodes.into()).collect();
+    let mut replica = backup_with_votes(nodes, &backups);
+    replica.execute();
+
+    let senders = too_few_of(nodes);
+    let mut is_stable = replica.on_checkpoint(&replica.checkpoint(STATE));
+    for checkpoint in checkpoints(1, (2..).take(senders - 1)) {
+        is_stable |= replica.on_checkpoint(&checkpoint);
+    }
+    let action = format!(
+        "whether a replica's checkpoint becomes stable once {senders} of {nodes} replicas, itself \
+         included, have sent it"
+    );
+    let rule = "A checkpoint is stable only when a quorum of `(n + f) / 2 + 1` replicas has sent \
+                matching checkpoints. (1.3, 1.4)";
+    check_eq(&action, is_stable, false, rule);
+}
+
+/// The f replicas with the lowest ids are silent, so view f is the first with a correct primary.
+fn a_new_view_needs_a_quorum(nodes: u32) {
+    let view = faults_of(nodes);
+    let correct: Vec<_> = (view..nodes.into()).collect();
+    let counts = [too_few_of(nodes), correct.len()];
+    let enters = counts.map(|count| {
+        let mut primary = PbftReplica::new(view, nodes);
+        if let Some(own) = primary.start_view_change(view) {
+            deliver(&mut primary, &own);
+        }
+        for &from in &correct[1..count] {
+            deliver(&mut primary, &ViewChange::new(view, from).message());
+        }
+        primary.view() == view
+    });
+
+    let [too_few, enough] = counts;
+    let action = format!(
+        "whether the primary of view {view} enters it when {too_few} and when {enough} of {nodes} \
+         replicas, itself included, have asked for it"
+    );
+    let rule = "A new view needs view-changes from a quorum of `(n + f) / 2 + 1` replicas, and \
+                the correct replicas alone are enough for that. (1.3, 1.5)";
+    super::check_steps(&action, enters, [false, true], rule);
 }
 
 fn f_replies_are_no_result() {
@@ -117,7 +205,7 @@ fn f_replies_are_no_result() {
     };
     let valid = |replica_id| reply(replica_id, CLIENT, TIMESTAMP);
 
-    for (total, faults) in [(4, 1), (7, 2)] {
+    for (total, faults) in [(4, 1), (5, 1), (7, 2), (10, 3)] {
         let mut replies: Vec<_> = (0..faults).flat_map(|id| [valid(id), valid(id)]).collect();
         replies.push(valid(total));
         replies.push(reply(3, CLIENT + 1, TIMESTAMP));
