@@ -54,7 +54,7 @@ pub enum Subject {
         excerpt: Excerpt,
         /// What takes the place of the marked code, or `None` if that is removed.
         replacement: Option<String>,
-        /// A check of each rule that breaks, starting with the shortest run.
+        /// The checks that fail, starting with one of the rule that the change breaks directly.
         checks: Vec<Check>,
         /// The names of the public tests that would fail too.
         public_tests: Vec<String>,

@@ -34,7 +34,9 @@ pub use fit::{fit, fit_all, fit_folder, splice};
 pub use fold::fold;
 pub use fold::number_at_line;
 pub use folder::load_folder;
-pub use generated::{Candidate, GeneratedMutant, Generation, PROBE, generate, generate_subtle};
+pub use generated::{
+    Candidate, GeneratedMutant, Generation, PROBE, generate, generate_subtle, is_step,
+};
 pub use header::{Cost, DiesBy};
 pub use misfit::Misfit;
 pub use name::is_name;

@@ -1,7 +1,5 @@
 //! Reads a test's failure as a check of one rule, and picks the checks that a key shows.
 
-use std::collections::BTreeSet;
-
 use formats::citation::cited_sections;
 use serde::{Deserialize, Serialize};
 use spacetime::failure::{Kind, Record};
@@ -11,8 +9,6 @@ use verdict::score::{FailureKind, TestResult};
 use super::excerpt::ROW_CHARS;
 
 const MAX_RULE_CHARS: usize = 600;
-/// How many rules a key shows for one change.
-const MAX_RULES: usize = 3;
 /// An examiner cannot follow a longer run in a minute.
 pub(super) const MAX_RUN_ROWS: usize = 24;
 /// A longer run is hard to compare with an answer.
@@ -100,59 +96,90 @@ fn cited_explanation(text: &str) -> Option<&str> {
     Some(&line[before.find(". ")? + 2..])
 }
 
-/// Returns the `checks` that a key shows, with the shortest run first, since a cause shows before its
-/// consequences. These are the shortest of all, the shortest of an essential rule, and the shortest
-/// of each further section of the handout.
-pub(super) fn one_for_each_rule(mut checks: Vec<Check>) -> Vec<Check> {
+/// Returns the `checks` that a key shows, or none if they do not settle which rule breaks.
+///
+/// One fault breaks several rules, and even the shortest run may show only a side effect. So the
+/// first check must be about the section that the failed public tests have `cited` most often, since
+/// each of those aims at one mistake, or else about that of an essential check. The shortest list of
+/// steps for that section follows, and an essential check if there was none yet.
+pub(super) fn for_the_key(mut checks: Vec<Check>, cited: &[&str]) -> Vec<Check> {
     checks.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
-    let essential = checks.iter().position(|it| it.essential_rule.is_some());
-    let mut shown = BTreeSet::from([0, essential.unwrap_or(0)]);
-    for (index, check) in checks.iter().enumerate() {
-        let is_new = |section| {
-            shown
-                .iter()
-                .all(|it| !checks[*it].sections.contains(section))
-        };
-        if shown.len() < MAX_RULES && check.sections.iter().any(is_new) {
-            shown.insert(index);
-        }
+    let is_essential = |it: &Check| it.essential_rule.is_some();
+    let votes = |section: &&str| cited.iter().filter(|it| *it == section).count();
+    let mut sections = cited.to_vec();
+    sections.retain(|it| Some(votes(it)) == cited.iter().map(votes).max());
+    if sections.is_empty() {
+        let essential = checks
+            .iter()
+            .filter(|it| is_essential(it) && it.rule.is_some());
+        sections.extend(essential.flat_map(|it| &it.sections).map(String::as_str));
+    }
+    let has_citations = checks.iter().any(|it| !it.sections.is_empty());
+    let is_direct = |it: &&Check| {
+        let is_cited = it.sections.iter().any(|it| sections.contains(&it.as_str()));
+        it.rule.is_some() && is_cited || !has_citations
+    };
+    let mut direct = checks.iter().filter(is_direct);
+    let Some(first) = direct.clone().min_by_key(|it| !is_essential(it)) else {
+        return Vec::new();
+    };
+
+    let mut shown = vec![first.clone()];
+    if first.steps.is_none() {
+        shown.extend(direct.find(|it| it.steps.is_some()).cloned());
+    }
+    if !is_essential(first) {
+        shown.extend(checks.iter().find(|it| is_essential(it)).cloned());
     }
     shown
-        .iter()
-        .filter_map(|it| checks.get(*it).cloned())
-        .collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Check, one_for_each_rule};
+    use super::{Check, for_the_key};
 
-    /// Each check has a section and a number of steps. Returns the steps of those that a key shows.
-    fn shown(ordinary: &[(&str, usize)], essential: &[(&str, usize)]) -> Vec<usize> {
+    /// Each check has a section and a number of steps, where 0 stands for a description. Returns the
+    /// steps of those that a key shows.
+    fn shown(
+        ordinary: &[(&str, usize)],
+        essential: &[(&str, usize)],
+        cited: &[&str],
+    ) -> Vec<usize> {
         let check = |&(section, steps): &(&str, usize)| Check {
             rule: Some(section.to_owned()),
             sections: vec![section.to_owned()],
-            steps: Some(steps),
+            steps: Some(steps).filter(|it| *it > 0),
             ..Check::default()
         };
         let essential = essential.iter().map(|it| Check {
             essential_rule: Some(String::new()),
             ..check(it)
         });
-        let checks = one_for_each_rule(ordinary.iter().map(check).chain(essential).collect());
-        checks.iter().filter_map(|it| it.steps).collect()
+        let checks = for_the_key(ordinary.iter().map(check).chain(essential).collect(), cited);
+        checks.iter().map(|it| it.steps.unwrap_or(0)).collect()
     }
 
     #[test]
-    fn a_key_has_the_shortest_run_of_each_section() {
-        assert_eq!(shown(&[("1.6", 5), ("1.4", 4), ("1.4", 3)], &[]), [3, 5]);
-        assert_eq!(shown(&[], &[]), [0; 0]);
+    fn a_key_leads_with_the_section_that_the_public_tests_cite() {
+        let ordinary = [("1.6", 2), ("1.4", 4), ("1.4", 3)];
+        assert_eq!(
+            shown(&ordinary, &[("1.5", 9), ("1.5", 8)], &["1.4"]),
+            [3, 8]
+        );
+        assert_eq!(
+            shown(&ordinary, &[("1.5", 9), ("1.5", 8)], &["1.4", "1.5", "1.5"]),
+            [8]
+        );
     }
 
     #[test]
-    fn shorter_runs_do_not_crowd_out_the_essential_rule() {
-        let ordinary = [("1.3", 2), ("1.4", 3), ("1.5", 4)];
-        assert_eq!(shown(&ordinary, &[("1.6", 9), ("1.6", 8)]), [2, 3, 8]);
+    fn without_a_public_failure_the_essential_check_decides() {
+        assert_eq!(shown(&[("1.6", 2), ("1.5", 4)], &[("1.5", 0)], &[]), [0, 4]);
+    }
+
+    #[test]
+    fn failures_that_disagree_give_no_key() {
+        assert_eq!(shown(&[("1.6", 2)], &[("1.5", 8)], &["1.4"]), [0; 0]);
     }
 
     #[test]

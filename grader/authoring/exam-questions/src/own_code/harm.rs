@@ -16,8 +16,10 @@ use super::{CodeQuestion, Subject};
 
 /// The public tests that play the syllabus's scenarios, which are an exercise's ordinary cases.
 const SCENARIOS: &str = "syllabus::";
-/// Each other public test sets up one situation. A change that fails more of them needs none.
-const MAX_PUBLIC_FAILURES: usize = 2;
+/// Of the public tests that run a weakened check, one in this many may fail, and at least one.
+const TESTS_PER_FAILED_CHECK: usize = 4;
+/// The same for a missing step. With fewer tests, nothing shows that the ordinary case works.
+const TESTS_PER_FAILED_STEP: usize = 8;
 /// The slowest public tests are left out, until the rest take at most this share of a grade.
 const LOOKS_PER_GRADE: u32 = 40;
 /// The same for the essential tests, and for the other hidden ones.
@@ -35,7 +37,7 @@ const MAX_HINTS: usize = 3;
 pub(super) struct Harm {
     /// The first essential rule among the `checks`.
     pub(super) rule: Option<Rank>,
-    /// A check of each broken rule, starting with the shortest run.
+    /// The checks that the key shows, starting with the rule that the change breaks directly.
     pub(super) checks: Vec<Check>,
     /// The names of all hidden tests that failed.
     pub(super) tests: BTreeSet<String>,
@@ -197,20 +199,32 @@ impl<'a> Tests<'a> {
         Ok(Some(failures))
     }
 
-    /// Returns the names of the public tests that a `change` fails, or `None` if they show that it
-    /// breaks the ordinary case.
+    /// Returns the names of the public tests that a `change` fails, or `None` unless they show that the ordinary
+    /// case still works.
     pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<String>>, String> {
         let is_public = |role| matches!(role, Role::Scenario | Role::Public);
+        let reaching = self.at(change, 0, is_public).len();
+        let max = match change.removes_step {
+            true => reaching / TESTS_PER_FAILED_STEP,
+            false => (reaching / TESTS_PER_FAILED_CHECK).max(1),
+        };
+        if max == 0 {
+            return Ok(None);
+        }
         let mut tests = self.at(change, LOOKS_PER_GRADE, is_public);
         tests.sort_by_key(|test| test.role != Role::Scenario);
-        let failures = self.failures(change, &tests, MAX_PUBLIC_FAILURES)?;
+        let failures = self.failures(change, &tests, max)?;
         Ok(failures.map(|failures| failures.into_iter().map(|it| it.1.name).collect()))
     }
 
     /// Runs the hidden tests on a `change`. Returns `None` unless a short run shows that it breaks
     /// an essential rule, or any rule if the exercise has no essential ones. Two thirds of the tests
-    /// must still pass.
-    pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
+    /// must still pass, and the failures must agree with the `public` ones on the rule.
+    pub(super) fn try_change(
+        &self,
+        change: &Change<'_>,
+        public: &[String],
+    ) -> Result<Option<Harm>, String> {
         let needs_essential = !self.mistakes.rules.is_empty();
         let is_hidden = |it: &&Test| matches!(it.role, Role::Essential(_) | Role::Hidden);
         let max = self.passed.iter().filter(is_hidden).count().div_ceil(3);
@@ -229,7 +243,9 @@ impl<'a> Tests<'a> {
             }
         }
 
-        let checks = check::one_for_each_rule(self.shrink(change.number, &failures)?);
+        let cited = public.iter().filter_map(|it| self.mistakes.section_of(it));
+        let cited: Vec<&str> = cited.collect();
+        let checks = check::for_the_key(self.shrink(change.number, &failures)?, &cited);
         let rule = checks.iter().find_map(|it| self.mistakes.rule_of(&it.test));
         if checks.is_empty() || needs_essential && rule.is_none() {
             return Ok(None);

@@ -4,8 +4,11 @@
 use std::cmp::Reverse;
 
 use course::Exercise;
+use formats::catalogue::{PublicTest, section_number};
 use formats::spec::EssentialRule;
 use mutation::mutant::{self, Cost, Mutant};
+use starter::public_tests;
+use texts::handout::Handout;
 
 /// An essential rule, as its index in [`Mistakes::rules`].
 pub(super) type Rank = usize;
@@ -21,6 +24,8 @@ pub(super) struct Mistakes {
     /// The essential rules, starting with the one that the most mutants break.
     pub(super) rules: Vec<EssentialRule>,
     known: Vec<Mistake>,
+    /// Each of these aims at a typical mistake in one section of the handout.
+    public_tests: Vec<PublicTest>,
 }
 
 impl Mistakes {
@@ -43,7 +48,11 @@ impl Mistakes {
             title: mutant.title.clone(),
             tests: tests_of(mutant),
         });
+        let handout = Handout::read(&exercise.handout_path()).ok();
+        let public = exercise.public_files().ok().zip(handout);
         Self {
+            public_tests: public
+                .map_or_default(|(files, handout)| public_tests::list(&files, &handout)),
             rules,
             known: known.collect(),
         }
@@ -52,6 +61,12 @@ impl Mistakes {
     /// Returns the essential rule that a hidden `test` belongs to.
     pub(super) fn rule_of(&self, test: &String) -> Option<Rank> {
         self.rules.iter().position(|it| it.tests.contains(test))
+    }
+
+    /// Returns the number of the section that a public `test` is about.
+    pub(super) fn section_of(&self, test: &str) -> Option<&str> {
+        let test = self.public_tests.iter().find(|it| it.name == test)?;
+        test.section.as_deref().map(section_number)
     }
 
     pub(super) fn rejected_by(&self, test: &String) -> impl Iterator<Item = &Mistake> {

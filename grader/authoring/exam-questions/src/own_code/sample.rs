@@ -4,12 +4,12 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
-use mutation::mutant::{Candidate, GeneratedMutant};
+use mutation::mutant::{Candidate, GeneratedMutant, is_step};
 use source::Files;
 use source::lexed::{Lexed, Token, TokenKind};
 
 /// How many changes are compiled. Each adds a copy of its function to the build.
-const MAX_CHANGES: usize = 160;
+const MAX_CHANGES: usize = 120;
 /// How many tokens on each side of a change belong to its [`shape`].
 const CONTEXT_TOKENS: usize = 6;
 
@@ -18,13 +18,18 @@ pub(super) struct Change<'a> {
     pub(super) number: u32,
     pub(super) candidate: &'a Candidate,
     pub(super) shape: String,
+    /// Whether it leaves out some work. A weaker check is more likely to need a particular situation.
+    pub(super) removes_step: bool,
 }
 
-/// Draws changes from the `candidates` at random, and numbers them.
+/// Draws changes from the `candidates` at random, and numbers them. Weaker checks come first.
 pub(super) fn draw<'a>(candidates: &'a [Candidate], files: &Files, seed: &str) -> Vec<Change<'a>> {
     let hasher = BuildHasherDefault::<DefaultHasher>::new();
     let mut shuffled: Vec<&Candidate> = candidates.iter().collect();
-    shuffled.sort_by_cached_key(|candidate| hasher.hash_one((seed, &candidate.name)));
+    let removes_step = |Candidate { mutant, .. }: &Candidate| {
+        is_step(&files[&mutant.file][mutant.edit.range.clone()])
+    };
+    shuffled.sort_by_cached_key(|it| (removes_step(it), hasher.hash_one((seed, &it.name))));
 
     let lexed: BTreeMap<_, _> = files
         .iter()
@@ -35,6 +40,7 @@ pub(super) fn draw<'a>(candidates: &'a [Candidate], files: &Files, seed: &str) -
         number,
         candidate,
         shape: shape(&candidate.mutant, &lexed[&candidate.mutant.file]),
+        removes_step: removes_step(candidate),
     });
     changes.collect()
 }

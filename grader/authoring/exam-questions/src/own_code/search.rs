@@ -1,5 +1,6 @@
 //! Tries changes until the time for one student is up, and chooses the three best.
 
+use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::time::Instant;
 
@@ -11,8 +12,8 @@ use super::sample::Change;
 use super::{CodeQuestion, Excerpt, QUESTIONS, Subject};
 
 /// How long to look for better questions, and how long for missing ones, in grades of the solution.
-const GRADES_TO_IMPROVE: f64 = 1.5;
-const GRADES_TO_COMPLETE: f64 = 2.5;
+const GRADES_TO_IMPROVE: f64 = 0.8;
+const GRADES_TO_COMPLETE: f64 = 2.0;
 /// While questions are missing, this many steps are taken however long they last. Otherwise a
 /// machine that has become busy would cost a student questions.
 const MIN_STEPS: usize = 24;
@@ -39,7 +40,7 @@ pub(super) struct Search<'a> {
     files: &'a Files,
     own_bug: Option<(Rank, CodeQuestion)>,
     /// The changes that wait for the public tests, and those that wait for the hidden ones.
-    unseen: Vec<Change<'a>>,
+    unseen: VecDeque<Change<'a>>,
     untried: Vec<Subtle<'a>>,
     finds: Vec<Find<'a>>,
 }
@@ -61,6 +62,13 @@ impl Subtle<'_> {
     }
 }
 
+impl Find<'_> {
+    /// The sections of the rule that its key leads with.
+    fn sections(&self) -> &[String] {
+        &self.harm.checks[0].sections
+    }
+}
+
 impl<'a> Search<'a> {
     pub(super) fn new(
         tests: Tests<'a>,
@@ -71,7 +79,7 @@ impl<'a> Search<'a> {
             own_bug: tests.own_bug()?,
             tests,
             files,
-            unseen,
+            unseen: unseen.into(),
             untried: Vec::new(),
             finds: Vec::new(),
         })
@@ -114,9 +122,11 @@ impl<'a> Search<'a> {
             steps += 1;
             if let Some((_, index)) = next {
                 let subtle = self.untried.remove(index);
-                let harm = self.tests.try_change(&subtle.change)?;
+                let harm = self
+                    .tests
+                    .try_change(&subtle.change, &subtle.public_tests)?;
                 self.finds.extend(harm.map(|harm| Find { subtle, harm }));
-            } else if let Some(change) = self.unseen.pop() {
+            } else if let Some(change) = self.unseen.pop_front() {
                 let failed = self.tests.look_at(&change)?;
                 self.untried.extend(failed.map(|public_tests| Subtle {
                     change,
@@ -137,7 +147,7 @@ impl<'a> Search<'a> {
             || chosen.iter().any(|it| it.harm.rule == rule)
     }
 
-    /// Returns the best changes so far. Every sheet asks about the first essential rules for which
+    /// Returns the best changes so far. Every sheet asks about the first three essential rules if
     /// there is a change, unless most of the class has had that change already. The fewer tests a
     /// change fails, the more particular is the situation that it needs.
     fn choose(&self, sheets: &Sheets) -> Vec<&Find<'a>> {
@@ -161,8 +171,10 @@ impl<'a> Search<'a> {
             let best = others.min_by_key(|find| {
                 let times_asked = find.subtle.times_asked(sheets);
                 (
-                    self.covers(&chosen, find.harm.rule),
+                    self.covers(&chosen, find.harm.rule) || find.harm.rule >= Some(QUESTIONS),
                     2 * times_asked > sheets.len().max(2),
+                    find.subtle.change.removes_step,
+                    chosen.iter().any(|it| it.sections() == find.sections()),
                     find.harm.rule,
                     times_asked,
                     find.harm.tests.len(),

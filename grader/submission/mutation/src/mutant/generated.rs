@@ -10,6 +10,7 @@ use std::ops::Range;
 
 use rules::{Mutation, Site};
 use source::{Edit, SourceTree, apply};
+pub use subtle::is_step;
 
 use super::changes::{Body, Change, Fit};
 use super::outline::Kind;

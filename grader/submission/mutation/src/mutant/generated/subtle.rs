@@ -1,5 +1,5 @@
-//! The changes that exams ask about. Each leaves out a step or a condition, or moves a boundary, so
-//! the ordinary case often keeps working. An edit is shown to the student as it is.
+//! The changes that exams ask about. Each leaves out a check or a step, or moves a boundary, so the
+//! ordinary case often keeps working. An edit is shown to the student as it is.
 
 use std::ops::Range;
 
@@ -13,16 +13,13 @@ use super::rules::{Mutation, Site};
 /// A longer change would not leave room for its context on a sheet.
 const MAX_LINES: usize = 7;
 /// Methods with one argument that restrict their receiver, and usually keep its type.
-const RESTRICTING_METHODS: [&str; 13] = [
+const RESTRICTING_METHODS: [&str; 10] = [
     "chain",
     "filter",
     "max",
     "min",
     "or",
     "or_else",
-    "saturating_add",
-    "saturating_mul",
-    "saturating_sub",
     "skip",
     "take",
     "take_while",
@@ -55,6 +52,14 @@ pub(super) fn mutations(body: &str) -> Vec<Mutation> {
         }
     }
     rules.changes
+}
+
+/// Whether `code` is a statement that does some work, rather than a check or a part of one.
+pub fn is_step(code: &str) -> bool {
+    match syn::parse_str(code) {
+        Ok(Stmt::Expr(Expr::If(check), _)) => !is_guard(&check),
+        other => other.is_ok(),
+    }
 }
 
 struct Rules<'a> {
@@ -163,9 +168,6 @@ impl<'ast> Visit<'ast> for Rules<'_> {
             BinOp::Gt(_) => self.replace(operator, ">="),
             BinOp::Ge(_) => self.replace(operator, ">"),
             BinOp::BitOrAssign(_) | BinOp::BitAndAssign(_) => self.replace(operator, "="),
-            BinOp::Add(_) | BinOp::Sub(_) if matches!(*binary.right, Expr::Lit(_)) => {
-                self.remove(operator.start..right.end);
-            }
             BinOp::And(_) | BinOp::Or(_) => {
                 let is_chain = matches!(&*binary.left, Expr::Binary(inner)
                     if matches!(inner.op, BinOp::And(_) | BinOp::Or(_)));
@@ -205,8 +207,19 @@ impl<'ast> Visit<'ast> for Rules<'_> {
         self.replace(range(&jump.continue_token), "break");
     }
 
-    fn visit_lit_bool(&mut self, truth: &'ast syn::LitBool) {
-        self.replace(range(truth), &(!truth.value).to_string());
+    // Half of `a = a.max(b)` is a check, but the other half is the whole step.
+    fn visit_expr_assign(&mut self, assignment: &'ast syn::ExprAssign) {
+        visit::visit_expr_assign(self, assignment);
+        let text = self.text;
+        let value = range(&assignment.right);
+        self.changes.retain(|Mutation { edit, .. }| {
+            if edit.range.start < value.start || edit.range.end > value.end {
+                return true;
+            }
+            let before = &text[value.start..edit.range.start];
+            let new = [before, &edit.text, &text[edit.range.end..value.end]].concat();
+            new.trim().trim_matches(['(', ')']) != &text[range(&assignment.left)]
+        });
     }
 
     fn visit_arm(&mut self, arm: &'ast syn::Arm) {
@@ -244,16 +257,21 @@ mod tests {
             "`a < b &&` becomes ``",
             "`&& ready` becomes ``",
             "`<` becomes `<=`",
-            "`false` becomes `true`",
             "`if late { count = count.max(n + 1); }` becomes ``",
             "`late` becomes `true`",
-            "`.max(n + 1)` becomes ``",
             "`count.max(n + 1)` becomes `n + 1`",
-            "`+ 1` becomes ``",
             "`fits` becomes `true`",
             "`Some(f) if f.is_old() => {}` becomes ``",
         ];
         assert_eq!(changes, expected);
+    }
+
+    #[test]
+    fn a_step_is_told_from_a_check() {
+        let steps = ["log.push(b);", "if late { count = 0; }"];
+        assert_eq!(steps.map(super::is_step), [true; 2]);
+        let checks = ["if full { return; }", "&& ready", "|| old", ".max(n)", "<"];
+        assert_eq!(checks.map(super::is_step), [false; 5]);
     }
 
     #[test]
