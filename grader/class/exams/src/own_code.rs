@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::printed::Asked;
 use crate::prose::prose;
 
+const FIRST_RULE: &str = "The rule that breaks: ";
+
 /// The questions about one student's code.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct OwnQuestions {
@@ -92,8 +94,8 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
         (question(heading, asked))
         @match &asked.subject {
             Subject::Change { checks, public_tests, .. } => {
-                @for check in checks {
-                    (rule(check))
+                @for (index, check) in checks.iter().enumerate() {
+                    (rule(if index == 0 { FIRST_RULE } else { "Another check that fails: " }, check))
                     p { i { "A run that shows it" } ", from the test " code { (check.test) } ":" }
                     pre { (check.run.join("\n")) }
                 }
@@ -104,12 +106,12 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
                     }
                 }
                 (acceptable(
-                    "states one broken rule in any words, and gives a run in which the marked code \
-                     leads to a wrong result"
+                    "states the first rule in any words, or another that really breaks, and gives a \
+                     run in which the change leads to a wrong result"
                 ))
             },
             Subject::OwnBug { check, hints } => {
-                (rule(check))
+                (rule(FIRST_RULE, check))
                 p {
                     "The submission fails the test " code { (check.test) } ". "
                     @if !hints.is_empty() { i { "Its mistake may be like one of these:" } }
@@ -125,10 +127,10 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
 }
 
 /// Renders the rule that a `check` saw broken, and the essential rule that its test belongs to.
-fn rule(check: &Check) -> Html {
+fn rule(label: &str, check: &Check) -> Html {
     html! {
         p {
-            b { "A rule that breaks: " }
+            b { (label) }
             @match (&check.rule, &check.essential_rule) {
                 (Some(rule), Some(essential)) => {
                     (prose(rule)) " " i { "Its test belongs to this essential rule: " }

@@ -25,21 +25,24 @@ const SOLUTION: &str = "fn half(nodes: usize) -> usize {
     half
 }
 pub fn majority(nodes: usize) -> usize {
+    if nodes < 4 {
+        return nodes.min(2);
+    }
     half(nodes) + 1
 }
 pub fn is_decided(votes: usize, nodes: usize) -> bool {
     if votes < majority(nodes) {
         return false;
     }
-    true
+    votes >= nodes - votes + 1
 }
 ";
 /// The lines of `SOLUTION` in which a change fails exactly one of the two tests, and that test.
 const HARMFUL: [(&str, &str); 4] = [
     ("half + 2 <mark>&lt;=</mark> nodes", "majorities::"),
-    ("half(nodes) <mark>+ 1</mark>", "majorities::"),
+    ("nodes <mark>&lt;</mark> 4", "majorities::"),
     ("votes <mark>&lt;</mark> majority", "decisions::"),
-    ("<mark>true</mark>", "decisions::"),
+    ("votes <mark>&gt;=</mark> nodes", "decisions::"),
 ];
 
 fn school(submissions: &[(&str, &str)]) -> School {
@@ -76,7 +79,7 @@ fn each_question_is_a_proven_change_and_other_questions_fill_the_sheet() {
         ("di", &broken),
         ("eve", ""),
     ]);
-    let output = school.check(EXAM, 0, "cy gets 2 of 3 questions about their own code");
+    let output = school.check(EXAM, 0, "cy gets 1 of 3 questions about their own code");
     // Of two changes that fail the same test, a sheet has only one.
     assert!(output.contains("ada gets 2 of 3"), "{output}");
     let sheets = sections(&school, SHEETS);
@@ -88,7 +91,7 @@ fn each_question_is_a_proven_change_and_other_questions_fill_the_sheet() {
         let (_, test) = HARMFUL.iter().find(|it| answer.contains(it.0)).unwrap();
         assert!(answer.contains(test), "expected {test} in {answer}");
     }
-    for (sheet, own) in sheets.iter().zip([2, 2, 2, 0, 0]) {
+    for (sheet, own) in sheets.iter().zip([2, 2, 1, 0, 0]) {
         assert_eq!(sheet.matches("class=\"excerpt\"").count(), own, "{sheet}");
         assert_eq!(sheet.matches("Give your reasons").count(), (3 - own).min(2));
         for secret in ["gives the answer away", "a_majority_", "two of three"] {
@@ -130,7 +133,7 @@ fn the_questions_are_about_the_attempt_that_counts() {
         .succeed("exam quorum --roster roster.csv --class repositories");
     let sheets = server.school.read(SHEETS);
     assert!(
-        sheets.contains("half(nodes)") && !sheets.contains("late(nodes)"),
+        sheets.contains("half(nodes") && !sheets.contains("late(nodes"),
         "{sheets}"
     );
 
@@ -195,7 +198,9 @@ fn copies_get_different_questions_and_a_bug_becomes_one() {
                 ("VectorClock::compare", "1.5)"),
             ] {
                 let is_about_it = answer.contains(&format!("<code>{function}</code> in your"));
-                assert!(!is_about_it || answer.contains(section), "{answer}");
+                let first_rule = answer.split("<p><b>").find(|it| it.starts_with("The rule"));
+                let leads = first_rule.is_some_and(|it| it.contains(section));
+                assert!(!is_about_it || leads, "{answer}");
             }
         }
     }

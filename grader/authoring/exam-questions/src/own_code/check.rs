@@ -115,12 +115,13 @@ pub(super) fn for_the_key(mut checks: Vec<Check>, cited: &[&str]) -> Vec<Check> 
         sections.extend(essential.flat_map(|it| &it.sections).map(String::as_str));
     }
     let has_citations = checks.iter().any(|it| !it.sections.is_empty());
-    let is_direct = |it: &&Check| {
-        let is_cited = it.sections.iter().any(|it| sections.contains(&it.as_str()));
-        it.rule.is_some() && is_cited || !has_citations
-    };
+    let is_cited = |section: &String| sections.contains(&section.as_str());
+    let is_direct =
+        |it: &&Check| it.rule.is_some() && it.sections.iter().any(is_cited) || !has_citations;
     let mut direct = checks.iter().filter(is_direct);
-    let Some(first) = direct.clone().min_by_key(|it| !is_essential(it)) else {
+    // A rule that also involves other sections is likely to be a consequence.
+    let distance = |it: &&Check| (!it.sections.iter().all(is_cited), !is_essential(it));
+    let Some(first) = direct.clone().min_by_key(distance) else {
         return Vec::new();
     };
 
@@ -128,7 +129,7 @@ pub(super) fn for_the_key(mut checks: Vec<Check>, cited: &[&str]) -> Vec<Check> 
     if first.steps.is_none() {
         shown.extend(direct.find(|it| it.steps.is_some()).cloned());
     }
-    if !is_essential(first) {
+    if !shown.iter().any(is_essential) {
         shown.extend(checks.iter().find(|it| is_essential(it)).cloned());
     }
     shown

@@ -13,7 +13,7 @@ use super::{CodeQuestion, Excerpt, QUESTIONS, Subject};
 
 /// How long to look for better questions, and how long for missing ones, in grades of the solution.
 const GRADES_TO_IMPROVE: f64 = 0.8;
-const GRADES_TO_COMPLETE: f64 = 2.0;
+const GRADES_TO_COMPLETE: f64 = 3.0;
 /// While questions are missing, this many steps are taken however long they last. Otherwise a
 /// machine that has become busy would cost a student questions.
 const MIN_STEPS: usize = 24;

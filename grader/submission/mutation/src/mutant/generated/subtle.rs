@@ -54,11 +54,12 @@ pub(super) fn mutations(body: &str) -> Vec<Mutation> {
     rules.changes
 }
 
-/// Whether `code` is a statement that does some work, rather than a check or a part of one.
+/// Whether `code` does some work or adds some values, rather than being a check or a part of one.
 pub fn is_step(code: &str) -> bool {
     match syn::parse_str(code) {
         Ok(Stmt::Expr(Expr::If(check), _)) => !is_guard(&check),
-        other => other.is_ok(),
+        Ok(_) => true,
+        Err(_) => code.starts_with(".chain(") || code.starts_with(".or"),
     }
 }
 
@@ -268,8 +269,8 @@ mod tests {
 
     #[test]
     fn a_step_is_told_from_a_check() {
-        let steps = ["log.push(b);", "if late { count = 0; }"];
-        assert_eq!(steps.map(super::is_step), [true; 2]);
+        let steps = ["log.push(b);", "if late { count = 0; }", ".chain(rest)"];
+        assert_eq!(steps.map(super::is_step), [true; 3]);
         let checks = ["if full { return; }", "&& ready", "|| old", ".max(n)", "<"];
         assert_eq!(checks.map(super::is_step), [false; 5]);
     }
