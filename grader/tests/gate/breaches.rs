@@ -363,15 +363,6 @@ pub const BREACHES: &[Planted] = &[
         ],
     ),
     planted(
-        "public_tests_that_give_the_answer_away",
-        &[(PUBLIC, "majority(3), 2", "majority(4), 3")],
-        Expected::Check(5, "the public tests"),
-        &[
-            "catch 1 of 2 mutants, but may catch at most 0",
-            "at least 6 in ten must survive",
-        ],
-    ),
-    planted(
         "a_mistake_that_fails_the_core_and_passes_at_home",
         &[
             (COURSE, r#""Quorum""#, r#""Quorum", "core": true"#),

@@ -29,6 +29,7 @@ pub fn run() -> ! {
         a_finished_step_must_earn_its_points,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
+        public_tests_must_not_give_the_answers_away,
         a_mutant_that_does_not_compile_keeps_no_other_from_being_tried,
         the_problems_in_the_files_are_reported_together_before_any_test,
         only_a_complete_exercise_needs_the_house_style,
@@ -195,10 +196,19 @@ fn a_public_test_that_hangs_rejects_a_mutant() {
         (HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", hang),
         (public, "majority(3), 2", "majority(1_001), 501"),
     ])
-    .verify(1);
+    .verify_thoroughly();
     let counts = &report.exercises[0].counts;
     let found = (counts.killed, counts.unseen_by_public);
     assert_eq!(found, (2, 1), "{}", verify::render(&report));
+}
+
+fn public_tests_must_not_give_the_answers_away() {
+    let public = "crates/quorum/public/first_steps.rs";
+    let tiny = Tiny::with(&[(public, "majority(3), 2", "majority(4), 3")]);
+    let text = verify::render(&tiny.verify_thoroughly());
+    let expected = "catch 1 of 2 mutants, but may catch at most 0: at least 6 in ten must survive";
+    let words: Vec<&str> = text.split_whitespace().collect();
+    assert!(words.join(" ").contains(expected), "{text}");
 }
 
 /// Says that both mutants fail the exercise, as they do.

@@ -122,7 +122,7 @@ fn try_mutants(
     }
 
     observed.caught_publicly = found.keys().cloned().collect();
-    essential::check(exercise, &observed, report);
+    essential::check(exercise, &observed, true, report);
     Ok(found)
 }
 

@@ -17,18 +17,17 @@ const UNSEEN_IN_TEN: usize = 6;
 /// The share is lower for an exercise with a lesson, whose public tests show the central mistakes.
 const UNSEEN_IN_TEN_WITH_LESSON: usize = 3;
 
-/// Returns the mutants that must fail a public test or a story. In a strict exercise, these are
-/// the ones that would not pass, judging by their `Costs:` or `Killed by:` line.
-pub(super) fn must_be_caught(exercise: &ExerciseUnderTest) -> Vec<&PreparedMutant> {
-    if !exercise.is_strict {
-        return Vec::new();
-    }
+/// Whether a mutant would not pass, judging by its `Costs:` or `Killed by:` line.
+pub(super) fn is_fatal(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> bool {
     let spec = exercise.kit.spec();
-    let fails = |mutant: &&PreparedMutant| {
-        mutant.costs == Some(Cost::Fails)
-            || !points_left(spec, &mutant.killed_by).reaches(spec.passing_score)
-    };
-    exercise.mutants.iter().filter(fails).collect()
+    mutant.costs == Some(Cost::Fails)
+        || !points_left(spec, &mutant.killed_by).reaches(spec.passing_score)
+}
+
+/// Returns the mutants that must fail a public test or a story: the fatal ones of a strict exercise.
+pub(super) fn must_be_caught(exercise: &ExerciseUnderTest) -> Vec<&PreparedMutant> {
+    let is_required = |it: &&PreparedMutant| exercise.is_strict && is_fatal(exercise, it);
+    exercise.mutants.iter().filter(is_required).collect()
 }
 
 /// Reports the mutants that [must be caught](must_be_caught), but were not.
@@ -58,9 +57,12 @@ fn advice(exercise: &ExerciseUnderTest) -> String {
     format!("`cargo xtask mutants {name} --public` shows what they find")
 }
 
+/// Checks what the public tests catch. Only if they `have_seen_all` mutants, and not just the fatal
+/// ones, can they be found to catch too many.
 pub(super) fn check(
     exercise: &ExerciseUnderTest,
     observed: &Observations,
+    have_seen_all: bool,
     report: &mut ExerciseReport,
 ) {
     // After a failure of the machine, some mutants may not have run.
@@ -95,7 +97,7 @@ pub(super) fn check(
     };
     let tried = report.counts.tried.saturating_sub(required.len());
     let unseen = report.counts.unseen_by_public;
-    if unseen * 10 < tried * in_ten {
+    if have_seen_all && unseen * 10 < tried * in_ten {
         let caught_count = tried - unseen;
         let max_caught = tried - (tried * in_ten).div_ceil(10);
         let qualifier = if required.is_empty() {

@@ -12,6 +12,7 @@ use verdict::grade::{Case, HIDDEN};
 use verdict::score::{Status, TestResult};
 use verdict::stage::StagedTest;
 
+use super::essential::is_fatal;
 use super::outcome::Outcome;
 
 /// The binary that the reference and most mutants share.
@@ -197,19 +198,28 @@ pub(super) fn check<'a>(
     let survivals = results.iter().map(|it| describe_survival(mutant, it));
     outcome.breaches.extend(survivals);
 
+    outcome.counts.tried += 1;
+    outcome.counts.killed += usize::from(results.is_empty());
+    if !needs_public_tests(exercise, mutant) {
+        return Ok(());
+    }
+
     // It only matters whether any public test fails, so they all share one process.
     let is_caught = match runnable.binary.wholes.iter().find(|it| it.suite == PUBLIC) {
         Some(public_tests) => !passes_in_time(&runnable, public_tests, mutant)?,
         None => false,
     };
-    outcome.counts.tried += 1;
-    outcome.counts.killed += usize::from(results.is_empty());
     outcome.counts.unseen_by_public += usize::from(!is_caught);
     if is_caught {
         let caught = &mut outcome.observations.caught_publicly;
         caught.push(mutant.name.clone());
     }
     Ok(())
+}
+
+/// Many of the lesser mutants pass all public tests, so counting them is a slow measurement.
+fn needs_public_tests(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> bool {
+    exercise.options.is_thorough || is_fatal(exercise, mutant)
 }
 
 fn build_alone<'a>(
@@ -219,7 +229,10 @@ fn build_alone<'a>(
     // The compiler generates no code for the tests that are never called.
     let mut named = exercise.kit.hidden.clone();
     named.tests.retain(|it| mutant.killed_by.contains(&it.name));
-    let suites = [(HIDDEN, &named), (PUBLIC, &exercise.public)];
+    let mut suites = vec![(HIDDEN, &named)];
+    if needs_public_tests(exercise, mutant) {
+        suites.push((PUBLIC, &exercise.public));
+    }
     Runnable::build(exercise, &mutant.files, &suites)
 }
 
