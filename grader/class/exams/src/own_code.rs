@@ -95,7 +95,7 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
         @match &asked.subject {
             Subject::Change { checks, public_tests, .. } => {
                 @for (index, check) in checks.iter().enumerate() {
-                    (rule(if index == 0 { FIRST_RULE } else { "Another check that fails: " }, check))
+                    (rule(if index == 0 { FIRST_RULE } else { "It also breaks: " }, check))
                     p { i { "A run that shows it" } ", from the test " code { (check.test) } ":" }
                     pre { (check.run.join("\n")) }
                 }

@@ -99,38 +99,33 @@ fn cited_explanation(text: &str) -> Option<&str> {
 /// Returns the `checks` that a key shows, or none if they do not settle which rule breaks.
 ///
 /// One fault breaks several rules, and even the shortest run may show only a side effect. So the
-/// first check must be about the section that the failed public tests have `cited` most often, since
-/// each of those aims at one mistake, or else about that of an essential check. The shortest list of
-/// steps for that section follows, and an essential check if there was none yet.
+/// first check is the shortest about the section that the failed public tests have `cited` most
+/// often, since each of those aims at one mistake. If none has failed, two checks must agree on a
+/// section. An essential check follows, unless the first is one.
 pub(super) fn for_the_key(mut checks: Vec<Check>, cited: &[&str]) -> Vec<Check> {
     checks.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
-    let is_essential = |it: &Check| it.essential_rule.is_some();
-    let votes = |section: &&str| cited.iter().filter(|it| *it == section).count();
-    let mut sections = cited.to_vec();
-    sections.retain(|it| Some(votes(it)) == cited.iter().map(votes).max());
-    if sections.is_empty() {
-        let essential = checks
-            .iter()
-            .filter(|it| is_essential(it) && it.rule.is_some());
-        sections.extend(essential.flat_map(|it| &it.sections).map(String::as_str));
-    }
+    let own = checks.iter().flat_map(|it| &it.sections);
+    let (cited, min_votes): (Vec<&str>, _) = match cited {
+        [] => (own.map(String::as_str).collect(), 2),
+        _ => (cited.to_vec(), 1),
+    };
+    let votes = |section: &str| cited.iter().filter(|it| **it == section).count();
+    let most = cited.iter().map(|it| votes(it)).fold(min_votes, usize::max);
+    let is_cited = |section: &String| votes(section) == most;
+
     let has_citations = checks.iter().any(|it| !it.sections.is_empty());
-    let is_cited = |section: &String| sections.contains(&section.as_str());
     let is_direct =
         |it: &&Check| it.rule.is_some() && it.sections.iter().any(is_cited) || !has_citations;
-    let mut direct = checks.iter().filter(is_direct);
     // A rule that also involves other sections is likely to be a consequence.
-    let distance = |it: &&Check| (!it.sections.iter().all(is_cited), !is_essential(it));
-    let Some(first) = direct.clone().min_by_key(distance) else {
+    let is_mixed = |it: &&Check| !it.sections.iter().all(is_cited);
+    let Some(first) = checks.iter().filter(is_direct).min_by_key(is_mixed) else {
         return Vec::new();
     };
 
     let mut shown = vec![first.clone()];
-    if first.steps.is_none() {
-        shown.extend(direct.find(|it| it.steps.is_some()).cloned());
-    }
-    if !shown.iter().any(is_essential) {
-        shown.extend(checks.iter().find(|it| is_essential(it)).cloned());
+    if first.essential_rule.is_none() {
+        let essential = checks.iter().filter(|it| it.essential_rule.is_some());
+        shown.extend(essential.min_by_key(|it| !is_direct(it)).cloned());
     }
     shown
 }
@@ -174,8 +169,9 @@ mod tests {
     }
 
     #[test]
-    fn without_a_public_failure_the_essential_check_decides() {
-        assert_eq!(shown(&[("1.6", 2), ("1.5", 4)], &[("1.5", 0)], &[]), [0, 4]);
+    fn without_a_public_failure_two_checks_must_agree() {
+        assert_eq!(shown(&[("1.6", 2)], &[("1.5", 0)], &[]), [0; 0]);
+        assert_eq!(shown(&[("1.6", 2), ("1.5", 4)], &[("1.5", 0)], &[]), [4, 0]);
     }
 
     #[test]

@@ -20,6 +20,10 @@ const SCENARIOS: &str = "syllabus::";
 const TESTS_PER_FAILED_CHECK: usize = 4;
 /// The same for a missing step. With fewer tests, nothing shows that the ordinary case works.
 const TESTS_PER_FAILED_STEP: usize = 8;
+/// A change that fails more public tests than this needs no particular situation.
+const MAX_PUBLIC_FAILURES: usize = 3;
+/// Of the hidden tests that run a change, half may fail, or this many if that is more.
+const FEW_HIDDEN_FAILURES: usize = 5;
 /// The slowest public tests are left out, until the rest take at most this share of a grade.
 const LOOKS_PER_GRADE: u32 = 40;
 /// The same for the essential tests, and for the other hidden ones.
@@ -213,12 +217,12 @@ impl<'a> Tests<'a> {
         }
         let mut tests = self.at(change, LOOKS_PER_GRADE, is_public);
         tests.sort_by_key(|test| test.role != Role::Scenario);
-        let failures = self.failures(change, &tests, max)?;
+        let failures = self.failures(change, &tests, max.min(MAX_PUBLIC_FAILURES))?;
         Ok(failures.map(|failures| failures.into_iter().map(|it| it.1.name).collect()))
     }
 
     /// Runs the hidden tests on a `change`. Returns `None` unless a short run shows that it breaks
-    /// an essential rule, or any rule if the exercise has no essential ones. Two thirds of the tests
+    /// an essential rule, or any rule if the exercise has no essential ones. Most of the tests
     /// must still pass, and the failures must agree with the `public` ones on the rule.
     pub(super) fn try_change(
         &self,
@@ -227,13 +231,15 @@ impl<'a> Tests<'a> {
     ) -> Result<Option<Harm>, String> {
         let needs_essential = !self.mistakes.rules.is_empty();
         let is_hidden = |it: &&Test| matches!(it.role, Role::Essential(_) | Role::Hidden);
-        let max = self.passed.iter().filter(is_hidden).count().div_ceil(3);
+        let essential = self.at(change, TRIALS_PER_GRADE, |it| {
+            matches!(it, Role::Essential(_))
+        });
+        let others = self.at(change, TRIALS_PER_GRADE, |it| it == Role::Hidden);
+        let third_of_all = self.passed.iter().filter(is_hidden).count().div_ceil(3);
+        let half_of_these = (essential.len() + others.len()) / 2;
+        let max = third_of_all.min(half_of_these.max(FEW_HIDDEN_FAILURES));
         let mut failures = Vec::new();
-        for is_wanted in [
-            |role| matches!(role, Role::Essential(_)),
-            |role| role == Role::Hidden,
-        ] {
-            let tests = self.at(change, TRIALS_PER_GRADE, is_wanted);
+        for tests in [essential, others] {
             let Some(found) = self.failures(change, &tests, max - failures.len())? else {
                 return Ok(None);
             };
