@@ -1,5 +1,7 @@
 //! Tells the driver what the full exercise demands, and which sections of the handout say so.
 
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 pub(super) use testbed::no_progress;
@@ -31,4 +33,13 @@ pub(super) async fn is_elected(manager: &ReplicationManager) -> bool {
 
 pub(super) async fn read_log(manager: &ReplicationManager) -> Option<Vec<WalRecord>> {
     Some(manager.records_from(Lsn(1)).await)
+}
+
+/// Returns `None` if a history reaches a function of a later step that is not written yet.
+pub(super) fn if_written<T>(play: impl FnOnce() -> T) -> Option<T> {
+    let call = pin!(testbed::if_written(async { play() }));
+    match call.poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(outcome) => outcome,
+        Poll::Pending => unreachable!("a history awaits nothing"),
+    }
 }

@@ -39,3 +39,8 @@ pub(super) async fn read_log(_: &ReplicationManager) -> Option<Vec<WalRecord>> {
 pub(super) fn no_progress(message: String) -> String {
     message
 }
+
+/// Plays a history. In this version, it may call any function.
+pub(super) fn if_written<T>(play: impl FnOnce() -> T) -> Option<T> {
+    Some(play())
+}

@@ -20,7 +20,7 @@ use self::rules::{Outcome, Stop};
 use self::steps::ElectionCall::AutoFailover;
 use self::steps::WriteCall::Replicate;
 use self::steps::{Death, Settings, Step, draw_history};
-use super::version::{USES_TCP, no_progress};
+use super::version::{USES_TCP, if_written, no_progress};
 
 fn play_step(step: Step, cluster: &mut Cluster<'_>) -> Outcome {
     match step {
@@ -97,7 +97,8 @@ pub fn check(rule: Rule, numbers: std::ops::Range<u64>) {
         }
         let mut cluster = Cluster::start(settings, run, &effort);
         let describe = |problem, cluster| format!("{problem} ({}).{cluster}", rule.section());
-        let failure = match play(&mut cluster, steps, rule) {
+        let outcome = if_written(|| play(&mut cluster, steps, rule));
+        let failure = match outcome.unwrap_or(Err(Stop::Open)) {
             Err(Stop::Broken(it, problem)) if it == rule => describe(problem, cluster),
             Err(Stop::Stalled(it, problem)) if it == rule => {
                 no_progress(describe(problem, cluster))
