@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use super::{attempts_at, attempts_of, handed_in, new_gradebook, record};
 use crate::migrate::VERSION;
-use crate::{Basis, Gradebook, MarkValue, PlatformGrade, Ungraded};
+use crate::{Basis, Gradebook, GradebookError, MarkValue, PlatformGrade, Ungraded};
 
 /// A gradebook of each format. Never change them, since every later release must open them.
 ///
@@ -151,6 +151,7 @@ fn the_facts_that_format_8_added_are_read_from_its_sample() {
 fn the_presumed_order_of_old_attempts_holds_until_a_download_puts_it_in_doubt() {
     let has_numbers_after = |content: &str, upload_number| {
         let (_folder, mut book) = open(FORMATS[7], "");
+        book.convert::<GradebookError>(|_, _| Ok(())).unwrap();
         let ada = book.student("ada@example.org").unwrap().key;
         let mut submission = handed_in(content, 50.0, None);
         submission.upload_number = upload_number;
