@@ -49,7 +49,9 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     }
     let chosen = Program::choose(root, arguments);
     let program = cargo::build_program(root, chosen)?;
-    if let Some(note) = std::env::var_os(NOTE_VARIABLE) {
+    if let Some(note) = std::env::var_os(NOTE_VARIABLE)
+        && arguments.first().is_some_and(|verb| verb == "grade-own")
+    {
         // Ignore an error: without this note, the workspace comes through Cargo again.
         let _ = std::fs::write(note, program.as_os_str().as_encoded_bytes());
     }
