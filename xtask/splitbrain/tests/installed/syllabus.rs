@@ -211,7 +211,7 @@ fn an_exercise_that_builds_on_a_full_version_joins_the_workspace_only_with_it() 
     let to = outside.path().join("course");
     let to = to.display();
     for _ in 0..2 {
-        school.check(&format!("start {to} --syllabus"), 0, "adds them: leases");
+        school.check(&format!("start {to} --syllabus"), 0, "adds one: leases");
     }
     let remedy = "exercises.quorum.syllabus = false";
     school.check(&format!("export leases --to {to}"), 2, remedy);
