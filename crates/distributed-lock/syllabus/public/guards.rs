@@ -1,5 +1,6 @@
 //! The essential rules of guards.
 
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::Instant;
 
 use super::driver::{check_guards, check_live_guards};
@@ -17,6 +18,17 @@ fn becomes_free(service: &mut Service, lock: &str) -> bool {
 #[test_kit::test]
 fn a_dropped_guard_frees_its_own_lock_and_no_other() {
     check_guards(0..40);
+
+    let mut service = Service::with(300, 5);
+    let guard = guard(&mut service, "job", 400).expect(FREE_LOCK);
+    let _ = catch_unwind(AssertUnwindSafe(move || {
+        let _guard = guard;
+        resume_unwind(Box::new("the holder fails"))
+    }));
+    assert!(
+        becomes_free(&mut service, "job"),
+        "a lease of 400 ms was still held 2 s after a panic had dropped its guard (1.8)"
+    );
 }
 
 /// Section 1.8.
