@@ -31,7 +31,7 @@ const RECOVERY: &str = "\
 If no other node is intact, stop all nodes, and copy their folders to a safe place. In each folder,
 delete orders.cluster, orders.owner and orders.seal. Then start the nodes again. Each one keeps the
 orders that are left in its log, unless that is unreadable.
-Otherwise, start this node with --rejoin and an empty folder, and the others will send it its orders.
+If another node is intact, start this one with --rejoin and an empty folder to get its orders back.
 That loses nothing unless another node is damaged too, in which case the node waits, and says what
 going on would lose. Do not restore a backup, because the node could then give out an id again.";
 

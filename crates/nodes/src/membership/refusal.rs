@@ -51,7 +51,7 @@ Start it with that folder. If that one is lost too, use an empty folder and --re
                 "\
 {folder} is an older copy of this node's folder, because a peer has seen the node get further
 Start it with its latest folder. If that one is lost, use an empty folder and --rejoin.
-This folder stays refused, even if you put newer files into it.
+Putting newer files into this folder does not help.
 If no other node has any data left, delete the .cluster file to go on from this copy."
             ),
             Self::Outnumbered => format!(
