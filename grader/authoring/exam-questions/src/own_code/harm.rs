@@ -203,8 +203,8 @@ impl<'a> Tests<'a> {
         Ok(Some(failures))
     }
 
-    /// Returns the names of the public tests that a `change` fails, or `None` unless they show that the ordinary
-    /// case still works.
+    /// Returns the names of the public tests that a `change` fails, or `None` unless they show
+    /// that the ordinary case still works.
     pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<String>>, String> {
         let is_public = |role| matches!(role, Role::Scenario | Role::Public);
         let reaching = self.at(change, 0, is_public).len();

@@ -147,8 +147,8 @@ impl<'a> Search<'a> {
             || chosen.iter().any(|it| it.harm.rule == rule)
     }
 
-    /// Returns the best changes so far. Every sheet asks about the first three essential rules if
-    /// there is a change, unless most of the class has had that change already. The fewer tests a
+    /// Returns the best changes so far. A sheet has one for each of the first three essential rules,
+    /// unless there is none, or most of the class has had it already. The fewer tests a
     /// change fails, the more particular is the situation that it needs.
     fn choose(&self, sheets: &Sheets) -> Vec<&Find<'a>> {
         let mut chosen: Vec<&Find<'_>> = Vec::new();
