@@ -23,8 +23,8 @@ pub(super) const HOLDER_IS_OBEYED: bool = false;
 pub(super) const HOLDER_MAY_ASK_AGAIN: bool = false;
 /// A lease must last until the latest end that its holder was told.
 pub(super) const RENEWAL_MAY_SHORTEN: bool = false;
-/// The length of a lease is an ordinary rule.
-pub(super) const GUARD_GETS_FULL_LEASE: bool = false;
+/// Only the guard can say how long its first lease is.
+pub(super) const NEEDS_TIME_REMAINING: bool = true;
 
 /// Simulated time costs nothing, so a history may last for months.
 pub(super) const MAX_WAIT_MS: u64 = 10_000_000_000;

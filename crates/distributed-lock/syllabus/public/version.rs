@@ -22,8 +22,8 @@ pub(super) const HOLDER_IS_OBEYED: bool = true;
 pub(super) const HOLDER_MAY_ASK_AGAIN: bool = true;
 /// Whether a renewal that names an earlier end must also end the lease then.
 pub(super) const RENEWAL_MAY_SHORTEN: bool = true;
-/// Whether it is essential that a guard's first lease has the requested length.
-pub(super) const GUARD_GETS_FULL_LEASE: bool = true;
+/// Whether a solution needs a guard's `time_remaining` in order to pass.
+pub(super) const NEEDS_TIME_REMAINING: bool = false;
 
 /// A history waits for at most this many milliseconds between its steps.
 pub(super) const MAX_WAIT_MS: u64 = 100;

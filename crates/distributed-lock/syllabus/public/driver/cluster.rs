@@ -300,9 +300,13 @@ impl Cluster<'_> {
         let owner = LockClient::new(client.into());
         let guard = owner.acquire_with_auto_renew(&mut self.service.inner, lock.into(), ms(lease));
         let grant = guard.ok().map(|guard| {
+            // The length of a lease is an ordinary rule. If a guard gets a short default lease
+            // instead of its long one, a busy machine may let that run out.
             let mut length = ms(lease);
-            if !version::GUARD_GETS_FULL_LEASE {
+            if version::NEEDS_TIME_REMAINING {
                 length = length.min(guard.time_remaining());
+            } else if !self.model.guards_must_last {
+                length = length.min(ms(self.settings.config.default_lease_duration));
             }
             let grant = Grant {
                 lock: lock.into(),
