@@ -24,7 +24,7 @@ use formats::catalogue::{self, Exercise, PublicTest};
 use processes::rerun::Program;
 use source::Files;
 
-pub use cause::{Cause, Kind, relabel_comparison};
+pub use cause::{Cause, Kind};
 pub use last_check::LastCheck;
 pub use outcome::{Checked, FailedRun, FailedTest, Outcome};
 pub use processes::rerun::IsObsolete;

@@ -93,17 +93,11 @@ pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
     html! {
         (question(heading, asked))
         @match &asked.subject {
-            Subject::Change { checks, public_tests, .. } => {
+            Subject::Change { checks, .. } => {
                 @for (index, check) in checks.iter().enumerate() {
                     (rule(if index == 0 { FIRST_RULE } else { "It also breaks: " }, check))
                     p { i { "A run that shows it" } ", from the test " code { (check.test) } ":" }
                     pre { (check.run.join("\n")) }
-                }
-                @if !public_tests.is_empty() {
-                    p {
-                        i { "Public tests that fail too: " }
-                        code { (public_tests.join(", ")) } "."
-                    }
                 }
                 (acceptable(
                     "states the first rule in any words, or another that really breaks, and gives a \

@@ -185,7 +185,7 @@ pub(crate) fn frame_of_key(exercise: &str, seed: &str) -> Frame {
              same code as its key."
         }
         p {
-            "For a change to a student's code, the key shows up to three rules that break, each with \
+            "For a change to a student's code, the key shows one or two rules that break, each with \
              a run that their code gets right and the changed code gets wrong. One rule is enough, \
              and a simpler run or another rule of the handout is right too."
         }

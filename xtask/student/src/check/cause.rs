@@ -60,7 +60,7 @@ impl Cause {
         } else if text.starts_with(HANG_MESSAGE) {
             (Kind::Hang, text)
         } else {
-            (Kind::Assertion, relabel_comparison(&text))
+            (Kind::Assertion, formats::text::relabel_comparison(&text))
         };
         let place = match students_panic.and_then(|panic| panic.frames.first()) {
             Some(frame) => format!("crates/{}:{}", frame.file, frame.line),
@@ -98,20 +98,6 @@ impl Cause {
     }
 }
 
-/// Relabels the `left` and `right` of a failed `assert_eq!` as `got` and `expected`. Public tests
-/// always pass the actual value first.
-pub fn relabel_comparison(message: &str) -> String {
-    let Some(rest) = message.strip_prefix("assertion `left == right` failed") else {
-        return message.to_owned();
-    };
-    let rest =
-        rest.replacen("\n  left: ", "\n     got: ", 1)
-            .replacen("\n right: ", "\nexpected: ", 1);
-    rest.trim_start_matches(": ")
-        .trim_start_matches('\n')
-        .to_owned()
-}
-
 #[cfg(test)]
 mod tests {
     #[test]
@@ -128,13 +114,5 @@ mod tests {
         let rerun = program.run_whole().unwrap();
         let cause = super::Cause::diagnose(&rerun.finished, &rerun.transcript, &program);
         assert_eq!(cause.message, "the test ended with exit status: 7");
-    }
-
-    #[test]
-    fn a_failed_comparison_labels_the_actual_and_expected_values() {
-        let message =
-            "assertion `left == right` failed: two ticks are two events\n  left: 1\n right: 2";
-        let expected = "two ticks are two events\n     got: 1\nexpected: 2";
-        assert_eq!(super::relabel_comparison(message), expected);
     }
 }

@@ -74,7 +74,7 @@ pub fn failure(
     let report = if has_own_result {
         format!("{result}\n")
     } else {
-        mark_failed(&crate::check::relabel_comparison(result))
+        mark_failed(&formats::text::relabel_comparison(result))
     };
     if let Some(panic) = rerun.transcript.students_panic() {
         let message = excerpt::message(&panic.message, MAX_PANIC_LINES);

@@ -76,7 +76,7 @@ fn run(
 
     let cause = Cause::diagnose(&rerun.finished, &rerun.transcript, &rerun.program);
     let message = match (cause.kind, cause.place) {
-        (Kind::Assertion, _) => check::relabel_comparison(&rerun.result),
+        (Kind::Assertion, _) => formats::text::relabel_comparison(&rerun.result),
         _ if rerun.is_slow => format!(
             "it did not finish within {:?}: look for slow code, or code that prints a lot",
             program.limit

@@ -1,6 +1,7 @@
 //! Reads a test's failure as a check of one rule, and picks the checks that a key shows.
 
 use formats::citation::cited_sections;
+use formats::text::relabel_comparison;
 use serde::{Deserialize, Serialize};
 use spacetime::failure::{Kind, Record};
 use verdict::report::sanitize::{self, Limit};
@@ -22,7 +23,7 @@ pub struct Check {
     pub rule: Option<String>,
     /// The essential rule that the test belongs to.
     pub essential_rule: Option<String>,
-    /// The numbers of the handout's sections that the check cites.
+    /// The numbers of the handout's sections that the check is about.
     pub sections: Vec<String>,
     /// What was done, what came out and what was expected, as lines of text.
     pub run: Vec<String>,
@@ -52,7 +53,7 @@ impl Check {
                     ..record.clone()
                 };
                 (
-                    run.to_string(),
+                    relabel_comparison(&run.to_string()),
                     Some(record.calls.len()).filter(|it| *it > 0),
                 )
             }
@@ -96,36 +97,31 @@ fn cited_explanation(text: &str) -> Option<&str> {
     Some(&line[before.find(". ")? + 2..])
 }
 
-/// Returns the `checks` that a key shows, or none if they do not settle which rule breaks.
-///
-/// One fault breaks several rules, and even the shortest run may show only a side effect. So the
-/// first check is the shortest about the section that the failed public tests have `cited` most
-/// often, since each of those aims at one mistake. If none has failed, two checks must agree on a
-/// section. An essential check follows, unless the first is one.
-pub(super) fn for_the_key(mut checks: Vec<Check>, cited: &[&str]) -> Vec<Check> {
-    checks.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
-    let own = checks.iter().flat_map(|it| &it.sections);
-    let (cited, min_votes): (Vec<&str>, _) = match cited {
-        [] => (own.map(String::as_str).collect(), 2),
-        _ => (cited.to_vec(), 1),
-    };
-    let votes = |section: &str| cited.iter().filter(|it| **it == section).count();
-    let most = cited.iter().map(|it| votes(it)).fold(min_votes, usize::max);
-    let is_cited = |section: &String| votes(section) == most;
+/// Whether there is one section that all `checks` are about, apart from those that name none.
+pub(super) fn agree(checks: &[Check]) -> bool {
+    let citing = || checks.iter().filter(|it| !it.sections.is_empty());
+    let is_common = |section| citing().all(|it| it.sections.contains(section));
+    citing().all(|it| it.sections.iter().any(is_common))
+}
 
-    let has_citations = checks.iter().any(|it| !it.sections.is_empty());
-    let is_direct =
-        |it: &&Check| it.rule.is_some() && it.sections.iter().any(is_cited) || !has_citations;
-    // A rule that also involves other sections is likely to be a consequence.
-    let is_mixed = |it: &&Check| !it.sections.iter().all(is_cited);
-    let Some(first) = checks.iter().filter(is_direct).min_by_key(is_mixed) else {
+/// Returns the checks that a key shows, or none if they do not settle which rule breaks.
+///
+/// One fault breaks several rules, and even the shortest run of a `hidden` test may show only a side
+/// effect. A `public` test aims at one mistake, so it leads if one has failed. An essential check
+/// follows, unless the first is one.
+pub(super) fn for_the_key(mut public: Vec<Check>, mut hidden: Vec<Check>) -> Vec<Check> {
+    public.sort_by_key(Check::rows);
+    hidden.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
+    let witnesses = if public.is_empty() { &hidden } else { &public };
+    let Some(first) = witnesses.first().filter(|_| agree(witnesses)) else {
         return Vec::new();
     };
 
     let mut shown = vec![first.clone()];
     if first.essential_rule.is_none() {
-        let essential = checks.iter().filter(|it| it.essential_rule.is_some());
-        shown.extend(essential.min_by_key(|it| !is_direct(it)).cloned());
+        let is_related = |it: &Check| it.sections.iter().any(|it| first.sections.contains(it));
+        let essential = hidden.iter().filter(|it| it.essential_rule.is_some());
+        shown.extend(essential.min_by_key(|it| !is_related(it)).cloned());
     }
     shown
 }
@@ -134,49 +130,38 @@ pub(super) fn for_the_key(mut checks: Vec<Check>, cited: &[&str]) -> Vec<Check> 
 mod tests {
     use super::{Check, for_the_key};
 
-    /// Each check has a section and a number of steps, where 0 stands for a description. Returns the
-    /// steps of those that a key shows.
-    fn shown(
-        ordinary: &[(&str, usize)],
-        essential: &[(&str, usize)],
-        cited: &[&str],
-    ) -> Vec<usize> {
+    /// Each check has a section and a number of steps. Returns the steps of those that a key shows.
+    fn shown(public: &[(&str, usize)], essential: &[(&str, usize)]) -> Vec<usize> {
         let check = |&(section, steps): &(&str, usize)| Check {
-            rule: Some(section.to_owned()),
             sections: vec![section.to_owned()],
-            steps: Some(steps).filter(|it| *it > 0),
+            run: vec![String::new(); steps],
+            steps: Some(steps),
             ..Check::default()
         };
         let essential = essential.iter().map(|it| Check {
             essential_rule: Some(String::new()),
             ..check(it)
         });
-        let checks = for_the_key(ordinary.iter().map(check).chain(essential).collect(), cited);
-        checks.iter().map(|it| it.steps.unwrap_or(0)).collect()
+        let checks = for_the_key(public.iter().map(check).collect(), essential.collect());
+        checks.iter().map(Check::rows).collect()
     }
 
     #[test]
-    fn a_key_leads_with_the_section_that_the_public_tests_cite() {
-        let ordinary = [("1.6", 2), ("1.4", 4), ("1.4", 3)];
-        assert_eq!(
-            shown(&ordinary, &[("1.5", 9), ("1.5", 8)], &["1.4"]),
-            [3, 8]
-        );
-        assert_eq!(
-            shown(&ordinary, &[("1.5", 9), ("1.5", 8)], &["1.4", "1.5", "1.5"]),
-            [8]
-        );
+    fn the_shortest_public_check_leads_and_an_essential_one_of_its_section_follows() {
+        let essential = [("1.6", 2), ("1.4", 9), ("1.4", 8)];
+        assert_eq!(shown(&[("1.4", 4), ("1.4", 3)], &essential), [3, 8]);
+        assert_eq!(shown(&[("1.5", 4)], &essential), [4, 2]);
     }
 
     #[test]
-    fn without_a_public_failure_two_checks_must_agree() {
-        assert_eq!(shown(&[("1.6", 2)], &[("1.5", 0)], &[]), [0; 0]);
-        assert_eq!(shown(&[("1.6", 2), ("1.5", 4)], &[("1.5", 0)], &[]), [4, 0]);
+    fn without_a_public_failure_the_shortest_hidden_check_leads() {
+        assert_eq!(shown(&[], &[("1.5", 7), ("1.5", 4)]), [4]);
     }
 
     #[test]
     fn failures_that_disagree_give_no_key() {
-        assert_eq!(shown(&[("1.6", 2)], &[("1.5", 8)], &["1.4"]), [0; 0]);
+        assert_eq!(shown(&[("1.6", 2), ("1.4", 3)], &[("1.4", 8)]), [0; 0]);
+        assert_eq!(shown(&[], &[("1.6", 2), ("1.5", 8)]), [0; 0]);
     }
 
     #[test]

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use builds::reach::Reach;
 use builds::under_test::{PUBLIC, UNSWITCHED};
 use verdict::grade::{self, BuildContext, Case, NegativeControls, Options, TestBinary};
-use verdict::score::{FailureKind, TestResult};
+use verdict::score::{FailureKind, TestResult, sentence};
 
-use super::check::{self, Check};
+use super::check::{self, Check, MAX_RUN_ROWS};
 use super::mistakes::{Mistakes, Rank};
 use super::sample::Change;
 use super::{CodeQuestion, Subject};
@@ -26,15 +26,15 @@ const MAX_PUBLIC_FAILURES: usize = 3;
 const FEW_HIDDEN_FAILURES: usize = 5;
 /// The slowest public tests are left out, until the rest take at most this share of a grade.
 const LOOKS_PER_GRADE: u32 = 40;
-/// The same for the essential tests, and for the other hidden ones.
-const TRIALS_PER_GRADE: u32 = 12;
+/// The same when a change is tried in earnest, for the hidden tests and for the public ones.
+const TRIALS_PER_GRADE: u32 = 8;
 /// A test that takes this many times longer on a change than on the solution counts as hung.
 const MAX_SLOWDOWN: u32 = 4;
 const MIN_DEADLINE: Duration = Duration::from_millis(400);
 /// Without this floor, a single hang could use up the time for a small exercise.
 const MIN_TIME_OF_A_GRADE: Duration = Duration::from_secs(2);
 /// How many failed tests are repeated, in search of the shortest runs.
-const MAX_REPEATED_TESTS: usize = 8;
+const MAX_REPEATED_TESTS: usize = 5;
 const MAX_HINTS: usize = 3;
 
 /// What a change breaks.
@@ -43,7 +43,7 @@ pub(super) struct Harm {
     pub(super) rule: Option<Rank>,
     /// The checks that the key shows, starting with the rule that the change breaks directly.
     pub(super) checks: Vec<Check>,
-    /// The names of all hidden tests that failed.
+    /// The names of all tests that failed.
     pub(super) tests: BTreeSet<String>,
 }
 
@@ -51,8 +51,8 @@ pub(super) struct Harm {
 enum Role {
     Scenario,
     Public,
-    Essential(Rank),
-    Hidden,
+    /// A hidden test, with its essential rule if the exercise has such rules.
+    Hidden(Option<Rank>),
 }
 
 struct Test {
@@ -99,17 +99,15 @@ impl<'a> Tests<'a> {
         let mut passed = Vec::new();
         let mut failed = Vec::new();
         for (index, test) in binary.tests.iter().enumerate() {
-            let role = match (&*test.suite, mistakes.rule_of(&test.name)) {
-                (PUBLIC, _) if test.name.starts_with(SCENARIOS) => Role::Scenario,
-                (PUBLIC, _) => Role::Public,
-                _ if kit.spec().leaves_out(&test.name) => continue,
-                (_, Some(rule)) => Role::Essential(rule),
-                (_, None) => Role::Hidden,
+            let role = match &*test.suite {
+                PUBLIC if test.name.starts_with(SCENARIOS) => Role::Scenario,
+                PUBLIC => Role::Public,
+                _ => Role::Hidden(mistakes.rule_of(&test.name)),
             };
             let time = times.get(&index).copied().unwrap_or(MIN_DEADLINE);
             if times.contains_key(&index) {
                 passed.push(Test { index, time, role });
-            } else if let Role::Essential(_) = role {
+            } else if let Role::Hidden(Some(_)) = role {
                 failed.push(Test { index, time, role });
             }
         }
@@ -204,7 +202,7 @@ impl<'a> Tests<'a> {
     }
 
     /// Returns the names of the public tests that a `change` fails, or `None` unless they show
-    /// that the ordinary case still works.
+    /// that the ordinary case still works, and agree on the rule that breaks.
     pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<String>>, String> {
         let is_public = |role| matches!(role, Role::Scenario | Role::Public);
         let reaching = self.at(change, 0, is_public).len();
@@ -218,44 +216,40 @@ impl<'a> Tests<'a> {
         let mut tests = self.at(change, LOOKS_PER_GRADE, is_public);
         tests.sort_by_key(|test| test.role != Role::Scenario);
         let failures = self.failures(change, &tests, max.min(MAX_PUBLIC_FAILURES))?;
+        let failures = failures.filter(|it| self.agree(it));
         Ok(failures.map(|failures| failures.into_iter().map(|it| it.1.name).collect()))
     }
 
-    /// Runs the hidden tests on a `change`. Returns `None` unless a short run shows that it breaks
-    /// an essential rule, or any rule if the exercise has no essential ones. Most of the tests
-    /// must still pass, and the failures must agree with the `public` ones on the rule.
-    pub(super) fn try_change(
-        &self,
-        change: &Change<'_>,
-        public: &[String],
-    ) -> Result<Option<Harm>, String> {
-        let needs_essential = !self.mistakes.rules.is_empty();
-        let is_hidden = |it: &&Test| matches!(it.role, Role::Essential(_) | Role::Hidden);
-        let essential = self.at(change, TRIALS_PER_GRADE, |it| {
-            matches!(it, Role::Essential(_))
-        });
-        let others = self.at(change, TRIALS_PER_GRADE, |it| it == Role::Hidden);
-        let third_of_all = self.passed.iter().filter(is_hidden).count().div_ceil(3);
-        let half_of_these = (essential.len() + others.len()) / 2;
-        let max = third_of_all.min(half_of_these.max(FEW_HIDDEN_FAILURES));
-        let mut failures = Vec::new();
-        for tests in [essential, others] {
-            let Some(found) = self.failures(change, &tests, max - failures.len())? else {
-                return Ok(None);
-            };
-            failures.extend(found);
-            if needs_essential && failures.iter().all(|it| self.check(it).is_none()) {
-                return Ok(None);
-            }
-        }
+    /// Whether all `failures` are those of checks, and about the same section.
+    fn agree(&self, failures: &[Failure<'_>]) -> bool {
+        let checks: Option<Vec<Check>> = failures.iter().map(|it| self.check(it)).collect();
+        checks.is_some_and(|checks| check::agree(&checks))
+    }
 
-        let cited = public.iter().filter_map(|it| self.mistakes.section_of(it));
-        let cited: Vec<&str> = cited.collect();
-        let checks = check::for_the_key(self.shrink(change.number, &failures)?, &cited);
-        let rule = checks.iter().find_map(|it| self.mistakes.rule_of(&it.test));
-        if checks.is_empty() || needs_essential && rule.is_none() {
+    /// Runs the hidden tests on a `change`, and the public ones again. Returns `None` unless a short
+    /// run shows that it breaks an essential rule, or any rule if the exercise has no essential ones.
+    /// Most of the tests must still pass.
+    pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
+        let is_hidden = |role| matches!(role, Role::Hidden(_));
+        let tests = self.at(change, TRIALS_PER_GRADE, is_hidden);
+        let all = self.passed.iter().filter(|it| is_hidden(it.role)).count();
+        let max = (tests.len() / 2).max(FEW_HIDDEN_FAILURES.min(all.div_ceil(2)));
+        let mut failures = self.failures(change, &tests, max)?.unwrap_or_default();
+        let hidden = self.shrink(change.number, &failures)?;
+        if hidden.is_empty() {
             return Ok(None);
         }
+
+        // This includes slower public tests than the first look did.
+        let tests = self.at(change, TRIALS_PER_GRADE, |role| role == Role::Public);
+        let Some(public) = self.failures(change, &tests, MAX_PUBLIC_FAILURES)? else {
+            return Ok(None);
+        };
+        let checks = check::for_the_key(self.shrink(change.number, &public)?, hidden);
+        if checks.is_empty() || !self.agree(&public) {
+            return Ok(None);
+        }
+        failures.extend(public);
 
         // A test that fails now and then proves nothing about the change.
         let shown = failures
@@ -265,18 +259,28 @@ impl<'a> Tests<'a> {
         if !self.run(UNSWITCHED, &shown, true)?.is_empty() {
             return Ok(None);
         }
-        let tests = failures.into_iter().map(|it| it.1.name).collect();
         Ok(Some(Harm {
-            rule,
+            rule: checks.iter().find_map(|it| self.mistakes.rule_of(&it.test)),
             checks,
-            tests,
+            tests: failures.into_iter().map(|it| it.1.name).collect(),
         }))
     }
 
     fn check(&self, (test, result): &Failure<'_>) -> Option<Check> {
         let mut check = Check::of(result)?;
-        if let Role::Essential(rule) = test.role {
-            check.essential_rule = Some(self.mistakes.rules[rule].rule.clone());
+        if let Role::Hidden(rule) = test.role {
+            check.essential_rule = rule.map(|it| self.mistakes.rules[it].rule.clone());
+        } else if check.rule.is_none() {
+            // The check states no rule of its own, but the name of a public test is one.
+            if check.sections.is_empty() {
+                let section = self.mistakes.section_of(&check.test);
+                check.sections.extend(section.map(str::to_owned));
+            }
+            let rule = sentence(&check.test);
+            check.rule = Some(match check.sections.join(", ").as_str() {
+                "" => format!("{rule}."),
+                sections => format!("{rule} ({sections})."),
+            });
         }
         Some(check)
     }
@@ -301,9 +305,7 @@ impl<'a> Tests<'a> {
             .collect();
         let shrunk = self.run(number, &tests, true)?;
         let checks = shrunk.iter().filter_map(|it| self.check(it));
-        Ok(checks
-            .filter(|it| it.rows() <= check::MAX_RUN_ROWS)
-            .collect())
+        Ok(checks.filter(|it| it.rows() <= MAX_RUN_ROWS).collect())
     }
 
     /// Returns a question about an essential rule that the unchanged code breaks, with that rule.

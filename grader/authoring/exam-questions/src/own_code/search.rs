@@ -122,9 +122,7 @@ impl<'a> Search<'a> {
             steps += 1;
             if let Some((_, index)) = next {
                 let subtle = self.untried.remove(index);
-                let harm = self
-                    .tests
-                    .try_change(&subtle.change, &subtle.public_tests)?;
+                let harm = self.tests.try_change(&subtle.change)?;
                 self.finds.extend(harm.map(|harm| Find { subtle, harm }));
             } else if let Some(change) = self.unseen.pop_front() {
                 let failed = self.tests.look_at(&change)?;
@@ -193,7 +191,6 @@ impl<'a> Search<'a> {
                 excerpt: Excerpt::of(&self.files[&mutant.file], mutant),
                 replacement: Some(mutant.edit.text.clone()).filter(|it| !it.is_empty()),
                 checks: harm.checks.clone(),
-                public_tests: subtle.public_tests.clone(),
             },
         }
     }
