@@ -104,7 +104,7 @@ fn load_since(world: &World<Node>, before: Traffic, rounds: usize) -> f64 {
 fn the_load_of_a_member_does_not_depend_on_the_size() {
     the_average_load_is_small();
     model::load::no_call_is_a_broadcast(&runs("broadcasts"));
-    driver::check(Rule::Load, 0..6);
+    driver::check(Rule::Load, 0..4);
 }
 
 fn the_average_load_is_small() {

@@ -29,5 +29,5 @@ fn news_spreads() {
 /// Section 1.7.
 #[test_kit::test]
 fn the_load_stays_small() {
-    check(Rule::Load, 0..15);
+    check(Rule::Load, 0..9);
 }

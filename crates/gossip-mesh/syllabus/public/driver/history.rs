@@ -15,6 +15,8 @@ const MAX_RUNNING: usize = 8;
 const MAX_ROUNDS: u32 = 800;
 /// `Step::Overtake` waits at most this many rounds for its timer.
 const MAX_TIMER_ROUNDS: u32 = 40;
+/// After an outage, this many rounds give a member's rare chores time to run.
+const OUTAGE_ROUNDS: u32 = 65;
 /// The histories of `Rule::Load` add these members, which never answer.
 const CROWD: std::ops::Range<u16> = 100..400;
 
@@ -82,6 +84,9 @@ impl<'a> History<'a> {
         if matches!(self.rule, Rule::Crashes | Rule::Incarnations) {
             self.crash_youngest();
         }
+        if self.rule == Rule::Load {
+            self.lose_half_of_the_crowd();
+        }
         self.note("the faults stop".to_owned());
         self.cluster.broken_link = None;
     }
@@ -90,7 +95,7 @@ impl<'a> History<'a> {
         let running = self.cluster.running();
         let choose = |index: usize| running[index % running.len()];
         let (max_running, max_rounds) = match self.rule {
-            Rule::Load => (3, 70),
+            Rule::Load => (3, 25),
             _ => (MAX_RUNNING, MAX_ROUNDS),
         };
         let has_room = running.len() < max_running && self.newest < MAX_MEMBERS;
@@ -146,15 +151,6 @@ impl<'a> History<'a> {
             } if self.cluster.rounds < max_rounds => {
                 self.overtake(choose(member), about % self.newest + 1, next);
             }
-            Step::Outage(member) => {
-                let member = choose(member);
-                let text = format!("{} hears that half of the crowd is Dead", self.name(member));
-                self.note(text);
-                for n in CROWD.step_by(2) {
-                    let death = self.settings.names.gossip(n, (Dead, 0));
-                    self.cluster.deliver(CROWD.start + 1, member, death);
-                }
-            }
             _ => {}
         }
     }
@@ -185,6 +181,19 @@ impl<'a> History<'a> {
         }
         self.note("the timer fires, unless another has replaced it".to_owned());
         self.cluster.run_round();
+    }
+
+    /// Tells a member that half of the crowd is dead, and gives it time to try to reach them.
+    fn lose_half_of_the_crowd(&mut self) {
+        let member = self.cluster.running()[0];
+        let name = self.name(member);
+        self.note(format!("{name} hears that half of the crowd is Dead"));
+        for n in CROWD.step_by(2) {
+            let death = self.settings.names.gossip(n, (Dead, 0));
+            self.cluster.deliver(CROWD.start + 1, member, death);
+        }
+        self.note(format!("{OUTAGE_ROUNDS} × tick on each member"));
+        self.cluster.run(OUTAGE_ROUNDS);
     }
 
     /// Lets one more member crash, and tells the others the late claims about it.

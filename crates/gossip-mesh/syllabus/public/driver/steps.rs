@@ -69,8 +69,6 @@ pub(super) enum Step {
         about: u16,
         next: MemberState,
     },
-    /// A member hears that half of the crowd is dead.
-    Outage(usize),
 }
 
 /// Draws a history for the `rule`. A solution that `reads_clock` gets very long rounds.
@@ -146,7 +144,6 @@ fn draw_step(run: &Run, rule: Rule) -> Step {
         10 | 11 if ALWAYS_SETS_METADATA || rule == Rule::News => Step::SetRole(member),
         12 => Step::BreakLink(member, other),
         13 => Step::RepairLink,
-        14 | 15 if rule == Rule::Load => Step::Outage(member),
         14 | 15 if matches!(rule, Rule::Crashes | Rule::NoFalseDeath) => Step::Overtake {
             member,
             about: other as u16,
