@@ -396,6 +396,15 @@ impl<'a> Clients<'a> {
         let now = self.time.now();
         for delivery in &deliveries {
             self.has_delivered = true;
+            let topic = &delivery.partition.0;
+            if !self.groups[group].member(member).topics.contains(topic) {
+                return Err(format!(
+                    "{member} of {name} got message {} of {topic}, but only the members that have \
+                     joined for a topic may get its messages ({})",
+                    delivery.number,
+                    version::GROUPS
+                ));
+            }
             self.groups[group].record(delivery.clone(), self.rule, now, timeout)?;
         }
         if self.groups[group].is_careful {
