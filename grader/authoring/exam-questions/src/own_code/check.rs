@@ -97,33 +97,40 @@ fn cited_explanation(text: &str) -> Option<&str> {
     Some(&line[before.find(". ")? + 2..])
 }
 
-/// Whether there is one section that all `checks` are about, apart from those that name none.
-pub(super) fn agree(checks: &[Check]) -> bool {
+/// Returns the first of the `checks` that is about a section on which most of them agree. If none
+/// names a section, that is the first of all.
+pub(super) fn typical(checks: &[Check]) -> Option<&Check> {
     let citing = || checks.iter().filter(|it| !it.sections.is_empty());
-    let is_common = |section| citing().all(|it| it.sections.contains(section));
-    citing().all(|it| it.sections.iter().any(is_common))
+    let votes = |section| citing().filter(|it| it.sections.contains(section)).count();
+    let has_majority = |section| 2 * votes(section) > citing().count();
+    match citing().count() {
+        0 => checks.first(),
+        _ => citing().find(|it| it.sections.iter().any(has_majority)),
+    }
 }
 
-/// Returns the checks that a key shows, or none if they do not settle which rule breaks.
+/// Returns the checks that a key shows. There are none if no `hidden` check has failed, or if the
+/// failures do not settle which rule breaks.
 ///
 /// One fault breaks several rules, and even the shortest run of a `hidden` test may show only a side
-/// effect. A `public` test aims at one mistake, so it leads if one has failed. An essential check
-/// follows, unless the first is one.
+/// effect. A `public` test aims at one mistake, so if any have failed, they settle the section. A
+/// hidden check states its rule more exactly, and comes first if it is about that section too.
 pub(super) fn for_the_key(mut public: Vec<Check>, mut hidden: Vec<Check>) -> Vec<Check> {
     public.sort_by_key(Check::rows);
     hidden.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
     let witnesses = if public.is_empty() { &hidden } else { &public };
-    let Some(first) = witnesses.first().filter(|_| agree(witnesses)) else {
+    let Some(first) = typical(witnesses).filter(|_| !hidden.is_empty()) else {
         return Vec::new();
     };
 
-    let mut shown = vec![first.clone()];
-    if first.essential_rule.is_none() {
-        let is_related = |it: &Check| it.sections.iter().any(|it| first.sections.contains(it));
-        let essential = hidden.iter().filter(|it| it.essential_rule.is_some());
-        shown.extend(essential.min_by_key(|it| !is_related(it)).cloned());
+    if public.is_empty() {
+        return vec![first.clone()];
     }
-    shown
+    let is_related = |it: &&Check| it.sections.iter().any(|it| first.sections.contains(it));
+    match hidden.iter().find(is_related) {
+        Some(related) if related.rule.is_some() => vec![related.clone(), first.clone()],
+        related => vec![first.clone(), related.unwrap_or(&hidden[0]).clone()],
+    }
 }
 
 #[cfg(test)]
@@ -131,31 +138,40 @@ mod tests {
     use super::{Check, for_the_key};
 
     /// Each check has a section and a number of steps. Returns the steps of those that a key shows.
-    fn shown(public: &[(&str, usize)], essential: &[(&str, usize)]) -> Vec<usize> {
+    fn shown(public: &[(&str, usize)], hidden: &[(&str, usize)]) -> Vec<usize> {
         let check = |&(section, steps): &(&str, usize)| Check {
+            rule: Some(section.to_owned()),
             sections: vec![section.to_owned()],
             run: vec![String::new(); steps],
             steps: Some(steps),
             ..Check::default()
         };
-        let essential = essential.iter().map(|it| Check {
-            essential_rule: Some(String::new()),
-            ..check(it)
-        });
-        let checks = for_the_key(public.iter().map(check).collect(), essential.collect());
+        let [public, hidden] = [public, hidden].map(|it| it.iter().map(check).collect());
+        let checks = for_the_key(public, hidden);
         checks.iter().map(Check::rows).collect()
     }
 
     #[test]
-    fn the_shortest_public_check_leads_and_an_essential_one_of_its_section_follows() {
-        let essential = [("1.6", 2), ("1.4", 9), ("1.4", 8)];
-        assert_eq!(shown(&[("1.4", 4), ("1.4", 3)], &essential), [3, 8]);
-        assert_eq!(shown(&[("1.5", 4)], &essential), [4, 2]);
+    fn a_hidden_check_leads_only_if_it_is_about_the_section_of_the_public_ones() {
+        let hidden = [("1.6", 2), ("1.4", 9), ("1.4", 8)];
+        assert_eq!(shown(&[("1.4", 4), ("1.4", 3)], &hidden), [8, 3]);
+        assert_eq!(shown(&[("1.5", 4)], &hidden), [4, 2]);
+    }
+
+    #[test]
+    fn the_section_of_most_public_checks_leads_even_if_another_run_is_shorter() {
+        let public = [("1.6", 2), ("1.4", 4), ("1.4", 3)];
+        assert_eq!(shown(&public, &[("1.5", 8)]), [3, 8]);
     }
 
     #[test]
     fn without_a_public_failure_the_shortest_hidden_check_leads() {
         assert_eq!(shown(&[], &[("1.5", 7), ("1.5", 4)]), [4]);
+    }
+
+    #[test]
+    fn a_public_failure_alone_gives_no_key() {
+        assert_eq!(shown(&[("1.4", 3)], &[]), [0; 0]);
     }
 
     #[test]

@@ -22,8 +22,6 @@ const TESTS_PER_FAILED_CHECK: usize = 4;
 const TESTS_PER_FAILED_STEP: usize = 8;
 /// A change that fails more public tests than this needs no particular situation.
 const MAX_PUBLIC_FAILURES: usize = 3;
-/// Of the hidden tests that run a change, half may fail, or this many if that is more.
-const FEW_HIDDEN_FAILURES: usize = 5;
 /// The slowest public tests are left out, until the rest take at most this share of a grade.
 const LOOKS_PER_GRADE: u32 = 40;
 /// The same when a change is tried in earnest, for the hidden tests and for the public ones.
@@ -220,33 +218,38 @@ impl<'a> Tests<'a> {
         Ok(failures.map(|failures| failures.into_iter().map(|it| it.1.name).collect()))
     }
 
-    /// Whether all `failures` are those of checks, and about the same section.
+    /// Whether all `failures` are those of checks, and most are about the same section.
     fn agree(&self, failures: &[Failure<'_>]) -> bool {
         let checks: Option<Vec<Check>> = failures.iter().map(|it| self.check(it)).collect();
-        checks.is_some_and(|checks| check::agree(&checks))
+        checks.is_some_and(|checks| checks.is_empty() || check::typical(&checks).is_some())
     }
 
     /// Runs the hidden tests on a `change`, and the public ones again. Returns `None` unless a short
     /// run shows that it breaks an essential rule, or any rule if the exercise has no essential ones.
-    /// Most of the tests must still pass.
     pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
         let is_hidden = |role| matches!(role, Role::Hidden(_));
-        let tests = self.at(change, TRIALS_PER_GRADE, is_hidden);
-        let all = self.passed.iter().filter(|it| is_hidden(it.role)).count();
-        let max = (tests.len() / 2).max(FEW_HIDDEN_FAILURES.min(all.div_ceil(2)));
-        let mut failures = self.failures(change, &tests, max)?.unwrap_or_default();
-        let hidden = self.shrink(change.number, &failures)?;
-        if hidden.is_empty() {
-            return Ok(None);
+        let hidden = self.at(change, TRIALS_PER_GRADE, is_hidden);
+        // This includes slower public tests than the first look did.
+        let public = self.at(change, TRIALS_PER_GRADE, |role| role == Role::Public);
+        // Without public tests, the hidden ones must show that the ordinary case works.
+        let mut max = self.passed.iter().filter(|it| is_hidden(it.role)).count();
+        if public.is_empty() {
+            max = max.div_ceil(2);
         }
 
-        // This includes slower public tests than the first look did.
-        let tests = self.at(change, TRIALS_PER_GRADE, |role| role == Role::Public);
-        let Some(public) = self.failures(change, &tests, MAX_PUBLIC_FAILURES)? else {
+        let mut failures = self.failures(change, &hidden, max)?.unwrap_or_default();
+        if failures.is_empty() {
+            return Ok(None);
+        }
+        let public = self.failures(change, &public, MAX_PUBLIC_FAILURES)?;
+        let Some(public) = public.filter(|it| self.agree(it)) else {
             return Ok(None);
         };
-        let checks = check::for_the_key(self.shrink(change.number, &public)?, hidden);
-        if checks.is_empty() || !self.agree(&public) {
+        let checks = check::for_the_key(
+            self.shrink(change.number, &public)?,
+            self.shrink(change.number, &failures)?,
+        );
+        if checks.is_empty() {
             return Ok(None);
         }
         failures.extend(public);
@@ -270,17 +273,12 @@ impl<'a> Tests<'a> {
         let mut check = Check::of(result)?;
         if let Role::Hidden(rule) = test.role {
             check.essential_rule = rule.map(|it| self.mistakes.rules[it].rule.clone());
-        } else if check.rule.is_none() {
-            // The check states no rule of its own, but the name of a public test is one.
-            if check.sections.is_empty() {
-                let section = self.mistakes.section_of(&check.test);
-                check.sections.extend(section.map(str::to_owned));
-            }
-            let rule = sentence(&check.test);
-            check.rule = Some(match check.sections.join(", ").as_str() {
-                "" => format!("{rule}."),
-                sections => format!("{rule} ({sections})."),
-            });
+        } else if check.sections.is_empty()
+            && let Some(section) = self.mistakes.section_of(&check.test)
+        {
+            // The check cites no rule, but the name of such a public test is one.
+            check.rule = Some(format!("{} ({section}).", sentence(&check.test)));
+            check.sections.push(section.to_owned());
         }
         Some(check)
     }
