@@ -1,8 +1,8 @@
 //! Questions about a student's own code: what would break after one small change?
 //!
 //! A sample of changes is compiled into one binary with the exercise's tests. The public ones show
-//! whether the ordinary case still works and which rule breaks, and the essential ones whether that
-//! matters. All of this runs the student's code, so the options must name a sandbox.
+//! whether the ordinary case still works and which rule breaks, and the hidden ones must confirm
+//! both. All of this runs the student's code, so the options must name a sandbox.
 
 mod check;
 mod excerpt;
@@ -91,8 +91,6 @@ pub struct Questioner {
     /// The starter's sources. Students did not write the functions that it has.
     starter: Files,
     public: Suite,
-    /// The tests of the essential rules, or all hidden tests if there are no such rules.
-    hidden: Suite,
     mistakes: Mistakes,
     options: Options,
 }
@@ -112,18 +110,11 @@ impl Questioner {
         let starter = derive::starter(&source, &Kept::of(&prepared.contract), PublicTests::Removed);
         let folder = exercise.version_folder().join(PUBLIC);
         let public = Suite::read(&exercise.public_files()?, &folder);
-        let mistakes = Mistakes::of(exercise);
-        let mut hidden = prepared.kit.hidden.clone();
-        hidden.tests.retain(|test| {
-            let matters = mistakes.rules.is_empty() || mistakes.rule_of(&test.name).is_some();
-            matters && !prepared.kit.spec().leaves_out(&test.name)
-        });
         Ok(Self {
             prepared,
-            hidden,
             public: public.map_err(PreparedError::Suite)?,
             starter: starter.unwrap_or_default(),
-            mistakes,
+            mistakes: Mistakes::of(exercise),
             options: options.clone(),
         })
     }
@@ -147,7 +138,7 @@ impl Questioner {
         let mut viable: Numbered<'_> = changes.iter().map(|it| (it.number, it.candidate)).collect();
 
         let kit = &self.prepared.kit;
-        let suites = [(HIDDEN, &self.hidden), (PUBLIC, &self.public)];
+        let suites = [(HIDDEN, &kit.hidden), (PUBLIC, &self.public)];
         let built = generated::build(
             kit,
             &suites,

@@ -109,36 +109,45 @@ pub(super) fn typical(checks: &[Check]) -> Option<&Check> {
     }
 }
 
-/// Returns the checks that a key shows. There are none if no `hidden` check has failed, or if the
-/// failures do not settle which rule breaks.
+/// Returns the checks that a key shows, or none if they do not settle which rule breaks.
 ///
 /// One fault breaks several rules, and even the shortest run of a `hidden` test may show only a side
-/// effect. A `public` test aims at one mistake, so if any have failed, they settle the section. A
-/// hidden check states its rule more exactly, and comes first if it is about that section too.
+/// effect. A `public` test aims at one mistake, so if any have failed, they choose the section, and
+/// a hidden check must confirm it. An essential check of that section leads, or else follows.
 pub(super) fn for_the_key(mut public: Vec<Check>, mut hidden: Vec<Check>) -> Vec<Check> {
     public.sort_by_key(Check::rows);
-    hidden.sort_by_key(|it| (it.rule.is_none(), it.length(), it.rows()));
-    let witnesses = if public.is_empty() { &hidden } else { &public };
-    let Some(first) = typical(witnesses).filter(|_| !hidden.is_empty()) else {
+    hidden.sort_by_key(|it| (it.length(), it.rows()));
+    let Some(witness) = typical(if public.is_empty() { &hidden } else { &public }) else {
         return Vec::new();
     };
+    let sections = &witness.sections;
+    let is_related =
+        |it: &&Check| sections.is_empty() || it.sections.iter().any(|it| sections.contains(it));
+    let mut related: Vec<&Check> = public.iter().chain(&hidden).filter(is_related).collect();
+    if !hidden.iter().any(|it| is_related(&it)) || !sections.is_empty() && related.len() < 2 {
+        return Vec::new();
+    }
 
-    if public.is_empty() {
-        return vec![first.clone()];
-    }
-    let is_related = |it: &&Check| it.sections.iter().any(|it| first.sections.contains(it));
-    match hidden.iter().find(is_related) {
-        Some(related) if related.rule.is_some() => vec![related.clone(), first.clone()],
-        related => vec![first.clone(), related.unwrap_or(&hidden[0]).clone()],
-    }
+    related.sort_by_key(|it| (it.rule.is_none(), it.essential_rule.is_none()));
+    let first = related[0];
+    let second = if first.essential_rule.is_some() {
+        public.iter().find(is_related)
+    } else {
+        let essential = hidden.iter().filter(|it| it.essential_rule.is_some());
+        essential.min_by_key(|it| !is_related(it))
+    };
+    [first].into_iter().chain(second).cloned().collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::{Check, for_the_key};
 
-    /// Each check has a section and a number of steps. Returns the steps of those that a key shows.
-    fn shown(public: &[(&str, usize)], hidden: &[(&str, usize)]) -> Vec<usize> {
+    /// Checks, each with a section and a number of steps.
+    type Checks = &'static [(&'static str, usize)];
+
+    /// Returns the steps of the checks that a key shows.
+    fn shown(public: Checks, ordinary: Checks, essential: Checks) -> Vec<usize> {
         let check = |&(section, steps): &(&str, usize)| Check {
             rule: Some(section.to_owned()),
             sections: vec![section.to_owned()],
@@ -146,38 +155,34 @@ mod tests {
             steps: Some(steps),
             ..Check::default()
         };
-        let [public, hidden] = [public, hidden].map(|it| it.iter().map(check).collect());
-        let checks = for_the_key(public, hidden);
+        let essential = essential.iter().map(|it| Check {
+            essential_rule: Some(String::new()),
+            ..check(it)
+        });
+        let hidden = ordinary.iter().map(check).chain(essential).collect();
+        let checks = for_the_key(public.iter().map(check).collect(), hidden);
         checks.iter().map(Check::rows).collect()
     }
 
     #[test]
-    fn a_hidden_check_leads_only_if_it_is_about_the_section_of_the_public_ones() {
-        let hidden = [("1.6", 2), ("1.4", 9), ("1.4", 8)];
-        assert_eq!(shown(&[("1.4", 4), ("1.4", 3)], &hidden), [8, 3]);
-        assert_eq!(shown(&[("1.5", 4)], &hidden), [4, 2]);
+    fn an_essential_check_leads_only_if_most_public_checks_are_about_its_section() {
+        let public = &[("1.6", 2), ("1.4", 4), ("1.4", 3)];
+        let ordinary = &[("1.4", 1)];
+        assert_eq!(shown(public, ordinary, &[("1.6", 5), ("1.4", 8)]), [8, 3]);
+        assert_eq!(shown(public, ordinary, &[("1.6", 5), ("1.5", 8)]), [3, 5]);
     }
 
     #[test]
-    fn the_section_of_most_public_checks_leads_even_if_another_run_is_shorter() {
-        let public = [("1.6", 2), ("1.4", 4), ("1.4", 3)];
-        assert_eq!(shown(&public, &[("1.5", 8)]), [3, 8]);
-    }
-
-    #[test]
-    fn without_a_public_failure_the_shortest_hidden_check_leads() {
-        assert_eq!(shown(&[], &[("1.5", 7), ("1.5", 4)]), [4]);
-    }
-
-    #[test]
-    fn a_public_failure_alone_gives_no_key() {
-        assert_eq!(shown(&[("1.4", 3)], &[]), [0; 0]);
+    fn without_a_public_failure_two_hidden_checks_must_agree() {
+        assert_eq!(shown(&[], &[("1.6", 2), ("1.5", 4)], &[("1.5", 7)]), [7]);
+        assert_eq!(shown(&[], &[], &[("1.5", 7)]), [0; 0]);
     }
 
     #[test]
     fn failures_that_disagree_give_no_key() {
-        assert_eq!(shown(&[("1.6", 2), ("1.4", 3)], &[("1.4", 8)]), [0; 0]);
-        assert_eq!(shown(&[], &[("1.6", 2), ("1.5", 8)]), [0; 0]);
+        let essential = &[("1.4", 8)];
+        assert_eq!(shown(&[("1.6", 2), ("1.4", 3)], &[], essential), [0; 0]);
+        assert_eq!(shown(&[("1.6", 2), ("1.6", 3)], &[], essential), [0; 0]);
     }
 
     #[test]

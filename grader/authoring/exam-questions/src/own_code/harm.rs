@@ -22,17 +22,19 @@ const TESTS_PER_FAILED_CHECK: usize = 4;
 const TESTS_PER_FAILED_STEP: usize = 8;
 /// A change that fails more public tests than this needs no particular situation.
 const MAX_PUBLIC_FAILURES: usize = 3;
+/// Of the hidden tests that run a change, half may fail, or this many if that is more.
+const FEW_HIDDEN_FAILURES: usize = 5;
 /// The slowest public tests are left out, until the rest take at most this share of a grade.
 const LOOKS_PER_GRADE: u32 = 40;
-/// The same when a change is tried in earnest, for the hidden tests and for the public ones.
-const TRIALS_PER_GRADE: u32 = 8;
+/// The same for each kind of test, when a change is tried in earnest.
+const TRIALS_PER_GRADE: u32 = 12;
 /// A test that takes this many times longer on a change than on the solution counts as hung.
 const MAX_SLOWDOWN: u32 = 4;
 const MIN_DEADLINE: Duration = Duration::from_millis(400);
 /// Without this floor, a single hang could use up the time for a small exercise.
 const MIN_TIME_OF_A_GRADE: Duration = Duration::from_secs(2);
 /// How many failed tests are repeated, in search of the shortest runs.
-const MAX_REPEATED_TESTS: usize = 5;
+const MAX_REPEATED_TESTS: usize = 6;
 const MAX_HINTS: usize = 3;
 
 /// What a change breaks.
@@ -49,7 +51,7 @@ pub(super) struct Harm {
 enum Role {
     Scenario,
     Public,
-    /// A hidden test, with its essential rule if the exercise has such rules.
+    /// A hidden test, with the essential rule that it belongs to.
     Hidden(Option<Rank>),
 }
 
@@ -100,6 +102,7 @@ impl<'a> Tests<'a> {
             let role = match &*test.suite {
                 PUBLIC if test.name.starts_with(SCENARIOS) => Role::Scenario,
                 PUBLIC => Role::Public,
+                _ if kit.spec().leaves_out(&test.name) => continue,
                 _ => Role::Hidden(mistakes.rule_of(&test.name)),
             };
             let time = times.get(&index).copied().unwrap_or(MIN_DEADLINE);
@@ -172,8 +175,8 @@ impl<'a> Tests<'a> {
         Ok(results.filter(|(_, result)| !result.passed()).collect())
     }
 
-    /// Returns the `tests` that a `change` fails, or `None` as soon as it hangs, fails a scenario, or
-    /// has more than `max` failures.
+    /// Returns the `tests` that a `change` fails, or `None` as soon as it hangs, fails a scenario or
+    /// the setup of a test, or has more than `max` failures.
     fn failures<'t>(
         &self,
         change: &Change<'_>,
@@ -183,7 +186,10 @@ impl<'a> Tests<'a> {
         let is_fatal = |(test, result): &Failure<'_>| {
             let kind = result.failure_kind();
             test.role == Role::Scenario
-                || matches!(kind, Some(FailureKind::Hang | FailureKind::Other))
+                || matches!(
+                    kind,
+                    Some(FailureKind::Hang | FailureKind::Setup | FailureKind::Other)
+                )
         };
         // Each batch opens a sandbox. The batches start small, so that a hang costs little.
         let mut failures = Vec::new();
@@ -226,21 +232,29 @@ impl<'a> Tests<'a> {
 
     /// Runs the hidden tests on a `change`, and the public ones again. Returns `None` unless a short
     /// run shows that it breaks an essential rule, or any rule if the exercise has no essential ones.
+    /// Most of the tests must still pass.
     pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
-        let is_hidden = |role| matches!(role, Role::Hidden(_));
-        let hidden = self.at(change, TRIALS_PER_GRADE, is_hidden);
-        // This includes slower public tests than the first look did.
-        let public = self.at(change, TRIALS_PER_GRADE, |role| role == Role::Public);
-        // Without public tests, the hidden ones must show that the ordinary case works.
-        let mut max = self.passed.iter().filter(|it| is_hidden(it.role)).count();
-        if public.is_empty() {
-            max = max.div_ceil(2);
+        let needs_essential = !self.mistakes.rules.is_empty();
+        let at = |is_wanted| self.at(change, TRIALS_PER_GRADE, is_wanted);
+        let essential = at(|it| matches!(it, Role::Hidden(Some(_))));
+        let ordinary = at(|it| it == Role::Hidden(None));
+        let is_hidden = |it: &&Test| matches!(it.role, Role::Hidden(_));
+        let third_of_all = self.passed.iter().filter(is_hidden).count().div_ceil(3);
+        let half_of_these = (essential.len() + ordinary.len()) / 2;
+        let max = third_of_all.min(half_of_these.max(FEW_HIDDEN_FAILURES));
+        let mut failures = Vec::new();
+        for tests in [essential, ordinary] {
+            let Some(found) = self.failures(change, &tests, max - failures.len())? else {
+                return Ok(None);
+            };
+            failures.extend(found);
+            if needs_essential && failures.is_empty() {
+                return Ok(None);
+            }
         }
 
-        let mut failures = self.failures(change, &hidden, max)?.unwrap_or_default();
-        if failures.is_empty() {
-            return Ok(None);
-        }
+        // This includes slower public tests than the first look did.
+        let public = at(|it| it == Role::Public);
         let public = self.failures(change, &public, MAX_PUBLIC_FAILURES)?;
         let Some(public) = public.filter(|it| self.agree(it)) else {
             return Ok(None);
@@ -249,7 +263,8 @@ impl<'a> Tests<'a> {
             self.shrink(change.number, &public)?,
             self.shrink(change.number, &failures)?,
         );
-        if checks.is_empty() {
+        let rule = checks.iter().find_map(|it| self.mistakes.rule_of(&it.test));
+        if checks.is_empty() || needs_essential && rule.is_none() {
             return Ok(None);
         }
         failures.extend(public);
@@ -263,7 +278,7 @@ impl<'a> Tests<'a> {
             return Ok(None);
         }
         Ok(Some(Harm {
-            rule: checks.iter().find_map(|it| self.mistakes.rule_of(&it.test)),
+            rule,
             checks,
             tests: failures.into_iter().map(|it| it.1.name).collect(),
         }))
