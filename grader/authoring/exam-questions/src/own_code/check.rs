@@ -31,6 +31,8 @@ pub struct Check {
     pub steps: Option<usize>,
     /// Whether the message is that of an ordinary `assert!`, which may show the test's code.
     pub is_raw: bool,
+    /// Whether it is a public test that was written for one mistake, so that its name is the rule.
+    pub is_aimed: bool,
 }
 
 impl Check {
@@ -73,6 +75,7 @@ impl Check {
             sections: sections.into_iter().map(str::to_owned).collect(),
             run: sanitize::lines(&run, Limit::MESSAGE),
             steps,
+            is_aimed: false,
             is_raw: record.found.is_none() && steps.is_none(),
         })
     }
@@ -81,6 +84,10 @@ impl Check {
     pub fn rows(&self) -> usize {
         let rows = self.run.iter().map(|it| it.len().div_ceil(ROW_CHARS));
         rows.map(|rows| rows.max(1)).sum()
+    }
+
+    pub(super) fn is_about(&self, section: &str) -> bool {
+        section.is_empty() || self.sections.iter().any(|it| it == section)
     }
 
     /// Orders runs by their length. Of the short ones, a list of steps comes before a description.
@@ -97,92 +104,90 @@ fn cited_explanation(text: &str) -> Option<&str> {
     Some(&line[before.find(". ")? + 2..])
 }
 
-/// Returns the first of the `checks` that is about a section on which most of them agree. If none
-/// names a section, that is the first of all.
-pub(super) fn typical(checks: &[Check]) -> Option<&Check> {
-    let citing = || checks.iter().filter(|it| !it.sections.is_empty());
-    let votes = |section| citing().filter(|it| it.sections.contains(section)).count();
-    let has_majority = |section| 2 * votes(section) > citing().count();
-    match citing().count() {
-        0 => checks.first(),
-        _ => citing().find(|it| it.sections.iter().any(has_majority)),
+/// Returns the section that the failed `checks` point to, or `None` if they do not settle it. It is
+/// empty if none of them names a section.
+///
+/// One fault breaks several rules, and even the shortest run may show only a side effect. So the
+/// section must be that of most aimed checks, or of most checks if none is aimed, and of at least two.
+pub(super) fn settled_section(checks: &[Check]) -> Option<&str> {
+    let has_aimed = checks.iter().any(|it| it.is_aimed);
+    let voters = || {
+        let citing = checks.iter().filter(|it| !it.sections.is_empty());
+        citing.filter(|it| it.is_aimed == has_aimed)
+    };
+    if voters().count() == 0 {
+        return Some("");
     }
+    let is_settled = |section: &&str| {
+        2 * voters().filter(|it| it.is_about(section)).count() > voters().count()
+            && checks.iter().filter(|it| it.is_about(section)).count() >= 2
+    };
+    let sections = voters().flat_map(|it| &it.sections);
+    sections.map(String::as_str).find(is_settled)
 }
 
-/// Returns the checks that a key shows, or none if they do not settle which rule breaks.
-///
-/// One fault breaks several rules, and even the shortest run of a `hidden` test may show only a side
-/// effect. A `public` test aims at one mistake, so if any have failed, they choose the section, and
-/// a hidden check must confirm it. An essential check of that section leads, or else follows.
-pub(super) fn for_the_key(mut public: Vec<Check>, mut hidden: Vec<Check>) -> Vec<Check> {
-    public.sort_by_key(Check::rows);
-    hidden.sort_by_key(|it| (it.length(), it.rows()));
-    let Some(witness) = typical(if public.is_empty() { &hidden } else { &public }) else {
+/// Returns the most direct of the `checks` about the `section`, and an essential one unless it is one.
+pub(super) fn for_the_key(mut checks: Vec<Check>, section: &str) -> Vec<Check> {
+    // A rule that also involves other sections is likely to be a consequence.
+    checks.sort_by_key(|it| {
+        let is_vague = (it.rule.is_none(), it.sections.len() > 1, !it.is_aimed);
+        (!it.is_about(section), is_vague, it.length(), it.rows())
+    });
+    let Some(first) = checks.first().filter(|it| it.is_about(section)) else {
         return Vec::new();
     };
-    let sections = &witness.sections;
-    let is_related =
-        |it: &&Check| sections.is_empty() || it.sections.iter().any(|it| sections.contains(it));
-    let mut related: Vec<&Check> = public.iter().chain(&hidden).filter(is_related).collect();
-    if !hidden.iter().any(|it| is_related(&it)) || !sections.is_empty() && related.len() < 2 {
-        return Vec::new();
-    }
-
-    related.sort_by_key(|it| (it.rule.is_none(), it.essential_rule.is_none()));
-    let first = related[0];
-    let second = if first.essential_rule.is_some() {
-        public.iter().find(is_related)
-    } else {
-        let essential = hidden.iter().filter(|it| it.essential_rule.is_some());
-        essential.min_by_key(|it| !is_related(it))
-    };
+    let essential = checks.iter().position(|it| it.essential_rule.is_some());
+    let second = essential.filter(|it| *it > 0).map(|it| &checks[it]);
     [first].into_iter().chain(second).cloned().collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Check, for_the_key};
+    use super::{Check, for_the_key, settled_section};
 
-    /// Checks, each with a section and a number of steps.
+    /// Checks, each with its sections and a number of steps.
     type Checks = &'static [(&'static str, usize)];
 
     /// Returns the steps of the checks that a key shows.
-    fn shown(public: Checks, ordinary: Checks, essential: Checks) -> Vec<usize> {
-        let check = |&(section, steps): &(&str, usize)| Check {
-            rule: Some(section.to_owned()),
-            sections: vec![section.to_owned()],
-            run: vec![String::new(); steps],
-            steps: Some(steps),
-            ..Check::default()
-        };
-        let essential = essential.iter().map(|it| Check {
-            essential_rule: Some(String::new()),
-            ..check(it)
-        });
-        let hidden = ordinary.iter().map(check).chain(essential).collect();
-        let checks = for_the_key(public.iter().map(check).collect(), hidden);
-        checks.iter().map(Check::rows).collect()
+    fn shown(aimed: Checks, ordinary: Checks, essential: Checks) -> Option<Vec<usize>> {
+        let mut checks = Vec::new();
+        for (kind, list) in [aimed, ordinary, essential].into_iter().enumerate() {
+            checks.extend(list.iter().map(|&(sections, steps)| Check {
+                rule: Some(String::new()),
+                essential_rule: (kind == 2).then(String::new),
+                sections: sections.split(", ").map(str::to_owned).collect(),
+                steps: Some(steps),
+                is_aimed: kind == 0,
+                ..Check::default()
+            }));
+        }
+        let key = for_the_key(checks.clone(), settled_section(&checks)?);
+        key.iter().map(|it| it.steps).collect()
     }
 
     #[test]
-    fn an_essential_check_leads_only_if_most_public_checks_are_about_its_section() {
-        let public = &[("1.6", 2), ("1.4", 4), ("1.4", 3)];
-        let ordinary = &[("1.4", 1)];
-        assert_eq!(shown(public, ordinary, &[("1.6", 5), ("1.4", 8)]), [8, 3]);
-        assert_eq!(shown(public, ordinary, &[("1.6", 5), ("1.5", 8)]), [3, 5]);
+    fn an_aimed_check_leads_although_more_and_shorter_runs_show_side_effects() {
+        let aimed = &[("1.6", 2), ("1.4", 4), ("1.4", 3)];
+        let ordinary = &[("1.6", 1), ("1.6", 1), ("1.4", 1)];
+        let essential = &[("1.6", 5), ("1.4", 8)];
+        assert_eq!(shown(aimed, ordinary, essential), Some(vec![3, 8]));
     }
 
     #[test]
-    fn without_a_public_failure_two_hidden_checks_must_agree() {
-        assert_eq!(shown(&[], &[("1.6", 2), ("1.5", 4)], &[("1.5", 7)]), [7]);
-        assert_eq!(shown(&[], &[], &[("1.5", 7)]), [0; 0]);
+    fn a_rule_that_involves_another_section_does_not_lead() {
+        let essential = &[("1.5, 1.6", 2), ("1.5", 7)];
+        assert_eq!(shown(&[], &[], essential), Some(vec![7]));
     }
 
     #[test]
-    fn failures_that_disagree_give_no_key() {
+    fn failures_that_disagree_or_stand_alone_give_no_key() {
         let essential = &[("1.4", 8)];
-        assert_eq!(shown(&[("1.6", 2), ("1.4", 3)], &[], essential), [0; 0]);
-        assert_eq!(shown(&[("1.6", 2), ("1.6", 3)], &[], essential), [0; 0]);
+        assert_eq!(shown(&[("1.6", 2), ("1.4", 3)], &[], essential), None);
+        assert_eq!(shown(&[("1.6", 2)], &[], essential), None);
+        assert_eq!(
+            shown(&[], &[("1.4", 3), ("1.5", 3), ("1.6", 3)], essential),
+            None
+        );
     }
 
     #[test]

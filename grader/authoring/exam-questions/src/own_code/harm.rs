@@ -206,7 +206,7 @@ impl<'a> Tests<'a> {
     }
 
     /// Returns the names of the public tests that a `change` fails, or `None` unless they show
-    /// that the ordinary case still works, and agree on the rule that breaks.
+    /// that the ordinary case still works.
     pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<String>>, String> {
         let is_public = |role| matches!(role, Role::Scenario | Role::Public);
         let reaching = self.at(change, 0, is_public).len();
@@ -220,19 +220,12 @@ impl<'a> Tests<'a> {
         let mut tests = self.at(change, LOOKS_PER_GRADE, is_public);
         tests.sort_by_key(|test| test.role != Role::Scenario);
         let failures = self.failures(change, &tests, max.min(MAX_PUBLIC_FAILURES))?;
-        let failures = failures.filter(|it| self.agree(it));
         Ok(failures.map(|failures| failures.into_iter().map(|it| it.1.name).collect()))
-    }
-
-    /// Whether all `failures` are those of checks, and most are about the same section.
-    fn agree(&self, failures: &[Failure<'_>]) -> bool {
-        let checks: Option<Vec<Check>> = failures.iter().map(|it| self.check(it)).collect();
-        checks.is_some_and(|checks| checks.is_empty() || check::typical(&checks).is_some())
     }
 
     /// Runs the hidden tests on a `change`, and the public ones again. Returns `None` unless a short
     /// run shows that it breaks an essential rule, or any rule if the exercise has no essential ones.
-    /// Most of the tests must still pass.
+    /// Most of the tests must still pass, and the failures must settle which rule breaks.
     pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
         let needs_essential = !self.mistakes.rules.is_empty();
         let at = |is_wanted| self.at(change, TRIALS_PER_GRADE, is_wanted);
@@ -255,19 +248,19 @@ impl<'a> Tests<'a> {
 
         // This includes slower public tests than the first look did.
         let public = at(|it| it == Role::Public);
-        let public = self.failures(change, &public, MAX_PUBLIC_FAILURES)?;
-        let Some(public) = public.filter(|it| self.agree(it)) else {
+        let Some(public) = self.failures(change, &public, MAX_PUBLIC_FAILURES)? else {
             return Ok(None);
         };
-        let checks = check::for_the_key(
-            self.shrink(change.number, &public)?,
-            self.shrink(change.number, &failures)?,
-        );
+        failures.splice(..0, public);
+        let unshrunk: Vec<Check> = failures.iter().filter_map(|it| self.check(it)).collect();
+        let Some(section) = check::settled_section(&unshrunk) else {
+            return Ok(None);
+        };
+        let checks = check::for_the_key(self.shrink(change.number, &failures, section)?, section);
         let rule = checks.iter().find_map(|it| self.mistakes.rule_of(&it.test));
         if checks.is_empty() || needs_essential && rule.is_none() {
             return Ok(None);
         }
-        failures.extend(public);
 
         // A test that fails now and then proves nothing about the change.
         let shown = failures
@@ -294,18 +287,25 @@ impl<'a> Tests<'a> {
             // The check cites no rule, but the name of such a public test is one.
             check.rule = Some(format!("{} ({section}).", sentence(&check.test)));
             check.sections.push(section.to_owned());
+            check.is_aimed = true;
         }
         Some(check)
     }
 
-    /// Repeats some `failures` of the change with this `number`, and shrinks their runs. Each rule
-    /// gets a turn before any gets a second one.
-    fn shrink(&self, number: u32, failures: &[Failure<'_>]) -> Result<Vec<Check>, String> {
+    /// Repeats some `failures` of the change with this `number`, and shrinks their runs. They are
+    /// essential or about the `section`, and each rule gets a turn before any gets a second one.
+    fn shrink(
+        &self,
+        number: u32,
+        failures: &[Failure<'_>],
+        section: &str,
+    ) -> Result<Vec<Check>, String> {
         let checks = failures
             .iter()
             .filter_map(|it| Some((it.0, self.check(it)?)));
         let mut checks: Vec<(&Test, Check)> = checks.collect();
-        checks.sort_by_key(|(_, check)| check.steps.is_none());
+        checks.retain(|(_, it)| it.essential_rule.is_some() || it.is_about(section));
+        checks.sort_by_key(|(_, it)| (!it.is_aimed, it.steps.is_none()));
         let mut turns: BTreeMap<_, usize> = BTreeMap::new();
         checks.sort_by_cached_key(|(_, check)| {
             let rule = (check.essential_rule.clone(), check.sections.clone());
@@ -330,7 +330,7 @@ impl<'a> Tests<'a> {
                 failures.extend(self.run(UNSWITCHED, &[test], false)?);
             }
         }
-        let checks = self.shrink(UNSWITCHED, &failures)?.into_iter();
+        let checks = self.shrink(UNSWITCHED, &failures, "")?.into_iter();
         let check = checks.filter(|it| !it.is_raw).min_by_key(Check::length);
         Ok(check.and_then(|check| {
             let rule = self.mistakes.rule_of(&check.test)?;
