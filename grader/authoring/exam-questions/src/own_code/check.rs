@@ -86,7 +86,7 @@ impl Check {
         rows.map(|rows| rows.max(1)).sum()
     }
 
-    pub(super) fn is_about(&self, section: &str) -> bool {
+    fn is_about(&self, section: &str) -> bool {
         section.is_empty() || self.sections.iter().any(|it| it == section)
     }
 

@@ -256,7 +256,12 @@ impl<'a> Tests<'a> {
         let Some(section) = check::settled_section(&unshrunk) else {
             return Ok(None);
         };
-        let checks = check::for_the_key(self.shrink(change.number, &failures, section)?, section);
+
+        // An ordinary hidden test tends to state the rule of the value that it compares, and not the
+        // one that the change breaks. So it has a vote, but does not appear in the key.
+        let tests = failures.iter().map(|it| it.1.name.clone()).collect();
+        failures.retain(|(test, _)| test.role != Role::Hidden(None) || !needs_essential);
+        let checks = check::for_the_key(self.shrink(change.number, &failures)?, section);
         let rule = checks.iter().find_map(|it| self.mistakes.rule_of(&it.test));
         if checks.is_empty() || needs_essential && rule.is_none() {
             return Ok(None);
@@ -273,7 +278,7 @@ impl<'a> Tests<'a> {
         Ok(Some(Harm {
             rule,
             checks,
-            tests: failures.into_iter().map(|it| it.1.name).collect(),
+            tests,
         }))
     }
 
@@ -292,19 +297,13 @@ impl<'a> Tests<'a> {
         Some(check)
     }
 
-    /// Repeats some `failures` of the change with this `number`, and shrinks their runs. They are
-    /// essential or about the `section`, and each rule gets a turn before any gets a second one.
-    fn shrink(
-        &self,
-        number: u32,
-        failures: &[Failure<'_>],
-        section: &str,
-    ) -> Result<Vec<Check>, String> {
+    /// Repeats some `failures` of the change with this `number`, and shrinks their runs. Each rule
+    /// gets a turn before any gets a second one.
+    fn shrink(&self, number: u32, failures: &[Failure<'_>]) -> Result<Vec<Check>, String> {
         let checks = failures
             .iter()
             .filter_map(|it| Some((it.0, self.check(it)?)));
         let mut checks: Vec<(&Test, Check)> = checks.collect();
-        checks.retain(|(_, it)| it.essential_rule.is_some() || it.is_about(section));
         checks.sort_by_key(|(_, it)| (!it.is_aimed, it.steps.is_none()));
         let mut turns: BTreeMap<_, usize> = BTreeMap::new();
         checks.sort_by_cached_key(|(_, check)| {
@@ -330,7 +329,7 @@ impl<'a> Tests<'a> {
                 failures.extend(self.run(UNSWITCHED, &[test], false)?);
             }
         }
-        let checks = self.shrink(UNSWITCHED, &failures, "")?.into_iter();
+        let checks = self.shrink(UNSWITCHED, &failures)?.into_iter();
         let check = checks.filter(|it| !it.is_raw).min_by_key(Check::length);
         Ok(check.and_then(|check| {
             let rule = self.mistakes.rule_of(&check.test)?;
