@@ -131,7 +131,7 @@ fn rule(label: &str, check: &Check) -> Html {
                     (prose(essential))
                 },
                 (Some(rule), None) | (None, Some(rule)) => (prose(rule)),
-                (None, None) => "the rule that the following run states.",
+                (None, None) => "See the expected result.",
             }
         }
     }

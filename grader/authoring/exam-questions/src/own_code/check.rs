@@ -130,7 +130,8 @@ pub(super) fn settled_section(checks: &[Check]) -> Option<&str> {
 pub(super) fn for_the_key(mut checks: Vec<Check>, section: &str) -> Vec<Check> {
     // A rule that also involves other sections is likely to be a consequence.
     checks.sort_by_key(|it| {
-        let is_vague = (it.rule.is_none(), it.sections.len() > 1, !it.is_aimed);
+        let has_no_rule = it.rule.is_none() && it.essential_rule.is_none();
+        let is_vague = (has_no_rule, it.sections.len() > 1, !it.is_aimed);
         (!it.is_about(section), is_vague, it.length(), it.rows())
     });
     let Some(first) = checks.first().filter(|it| it.is_about(section)) else {
