@@ -21,7 +21,7 @@ fn a_merge_keeps_many_counts_and_large_ones() {
     large.increment_by(&id("a"), 0);
     large.increment_by(&id("z"), (1 << 63) + 1);
     check_both_ways(
-        "one increment by each of 1,100 replicas, including a, and 0 by a with 2^63 + 1 by z",
+        "in one, a and 1,099 other replicas each add 1; in the other, a adds 0 and z adds 2^63 + 1",
         [&small, &large],
         |counter| counter.value().to_string(),
         &((1_u64 << 63) + 1_101).to_string(),

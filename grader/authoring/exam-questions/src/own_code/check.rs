@@ -126,7 +126,8 @@ pub(super) fn settled_section(checks: &[Check]) -> Option<&str> {
     sections.map(String::as_str).find(is_settled)
 }
 
-/// Returns the most direct of the `checks` about the `section`, and an essential one unless it is one.
+/// Returns the most direct of the `checks` about the `section`. If that check is not essential, an
+/// essential one follows it.
 pub(super) fn for_the_key(mut checks: Vec<Check>, section: &str) -> Vec<Check> {
     // A rule that also involves other sections is likely to be a consequence.
     checks.sort_by_key(|it| {
