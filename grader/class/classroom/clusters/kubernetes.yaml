@@ -24,7 +24,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
       containers:
         - name: grade
-          image: registry.example.org/splitbrain:0.7.0
+          image: registry.example.org/splitbrain:0.8.0
           workingDir: /class
           command: [sh, -c]
           # Exit code 1 says that some submissions need a decision, which the merge shows.
@@ -65,7 +65,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
       containers:
         - name: merge
-          image: registry.example.org/splitbrain:0.7.0
+          image: registry.example.org/splitbrain:0.8.0
           workingDir: /class
           command: [sh, -c]
           args:
