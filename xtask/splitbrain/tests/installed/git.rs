@@ -415,6 +415,23 @@ fn build_output_is_not_read_but_a_module_of_that_name_is() {
 }
 
 #[test]
+fn the_tools_of_a_workspace_are_not_read_but_another_folder_of_that_name_is() {
+    let server = Server::new(&["ada", "bob"], "");
+    for (student, record) in [("ada", "exported.json"), ("bob", "other.json")] {
+        let file = |name, text| format!("100644 blob {}\t{name}\n", server.blob(student, text));
+        let folder = |name, entries: String| {
+            let tree = server.git(student, "mktree --missing", &entries);
+            format!("040000 tree {tree}\t{name}\n")
+        };
+        // If this library is read, it is a second candidate for the solution.
+        let tools = folder("student", file("lib.rs", "")) + &file(record, "{}");
+        let entries = folder("src", file("lib.rs", RIGHT)) + &folder("tools", tools);
+        server.push_commit(student, &server.commit_tree(student, &entries), 1);
+    }
+    server.grade(1, "2 folders could be the solution", &["ada 100", "bob "]);
+}
+
+#[test]
 fn a_document_that_reached_only_another_branch_is_a_doubt() {
     let server = Server::new(&["ada"], "by-hand = { design = 20 }");
     let file =

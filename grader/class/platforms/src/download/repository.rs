@@ -8,6 +8,8 @@ use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use formats::exported::Record;
+
 use super::error::DownloadError;
 use super::item::Item;
 use super::lay_out::{GENERATED, MAX_FILES, MAX_TOTAL_MIB, is_generated, too_large};
@@ -17,6 +19,8 @@ use crate::note::excerpt;
 /// Overrides the commit's `.gitattributes`, which could otherwise change or hide its files.
 const ATTRIBUTES: &str =
     "* -export-ignore -export-subst -filter -ident -text -working-tree-encoding\n";
+/// The sources of a workspace's tools are the course's, and are most of what there is to unpack.
+const WITHOUT_TOOLS: &str = "/tools/*/ export-ignore\n";
 /// Build output counts against the limits only beyond this many entries.
 const MAX_GENERATED_FILES: usize = 500_000;
 /// The length of an id in a repository that uses SHA-256, and the settings for reading one.
@@ -39,6 +43,15 @@ pub(super) struct Tip {
     /// The id of the commit, or of an annotated tag.
     pub(super) id: String,
     pub(super) commit: String,
+}
+
+/// What the list of a commit's files shows.
+#[derive(Debug, Default)]
+struct Contents {
+    /// The paths of its submodules.
+    submodules: Vec<String>,
+    /// Whether its root is that of an exported workspace.
+    is_workspace: bool,
 }
 
 impl Repository {
@@ -82,7 +95,7 @@ impl Repository {
     }
 
     /// Packs a `commit` of the submission `label` into a tar archive in the empty `folder`, and
-    /// returns its path. Build output is left out.
+    /// returns its path. Build output and the sources of a workspace's tools are left out.
     pub(super) fn pack(
         &self,
         label: &str,
@@ -92,7 +105,8 @@ impl Repository {
         let unwritable = |cause| DownloadError::unwritable(folder, cause);
         let git_dir = folder.join("git");
         create_empty(&git_dir, commit).map_err(unwritable)?;
-        list(label, self.with_objects(&git_dir), commit)?;
+        let contents = list(label, self.with_objects(&git_dir), commit)?;
+        fs::write(git_dir.join("info/attributes"), attributes(&contents)).map_err(unwritable)?;
 
         // If git wrote the file itself, a full disk would look like a fault of the repository.
         let archive = folder.join("commit.tar");
@@ -119,7 +133,7 @@ impl Repository {
         let unwritable = |cause| DownloadError::unwritable(scratch, cause);
         let git_dir = tempfile::tempdir_in(scratch).map_err(unwritable)?;
         create_empty(git_dir.path(), commit).map_err(unwritable)?;
-        list("", self.with_objects(git_dir.path()), commit)
+        Ok(list("", self.with_objects(git_dir.path()), commit)?.submodules)
     }
 
     /// Prepares a git for the empty repository `git_dir`, which borrows the objects of this one.
@@ -150,20 +164,27 @@ fn is_folder(path: &Path) -> bool {
 fn create_empty(git_dir: &Path, commit: &str) -> io::Result<()> {
     fs::create_dir_all(git_dir.join("refs"))?;
     fs::create_dir_all(git_dir.join("info"))?;
-    let mut attributes = ATTRIBUTES.to_owned();
-    for name in GENERATED {
-        attributes += &format!("{name}/ export-ignore\n**/src/**/{name}/ -export-ignore\n");
-    }
-    fs::write(git_dir.join("info/attributes"), attributes)?;
     if commit.len() == SHA256_LEN {
         fs::write(git_dir.join("config"), SHA256_CONFIG)?;
     }
     fs::write(git_dir.join("HEAD"), "ref: refs/heads/main\n")
 }
 
-/// Applies the limits of a download to a commit, and returns the paths of its submodules. A tiny
-/// repository can describe billions of files or folders, so this stops at the first entry too many.
-fn list(label: &str, mut git: Command, commit: &str) -> Result<Vec<String>, DownloadError> {
+/// Returns the attributes with which git packs a commit that has these `contents`.
+fn attributes(contents: &Contents) -> String {
+    let mut attributes = ATTRIBUTES.to_owned();
+    for name in GENERATED {
+        attributes += &format!("{name}/ export-ignore\n**/src/**/{name}/ -export-ignore\n");
+    }
+    if contents.is_workspace {
+        attributes += WITHOUT_TOOLS;
+    }
+    attributes
+}
+
+/// Lists a commit, and applies the limits of a download to it. A tiny repository can describe
+/// billions of files or folders, so this stops at the first entry too many.
+fn list(label: &str, mut git: Command, commit: &str) -> Result<Contents, DownloadError> {
     git.args(["ls-tree", "-r", "-t", "-z", "--long", commit]);
     let child = git.stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
     let mut child = child.map_err(DownloadError::Git)?;
@@ -171,7 +192,7 @@ fn list(label: &str, mut git: Command, commit: &str) -> Result<Vec<String>, Down
 
     let mut bytes = 0_u64;
     let mut count = 0;
-    let mut submodules = Vec::new();
+    let mut contents = Contents::default();
     // The entries of a folder follow it, so only the last generated one has to be remembered.
     let mut generated = None::<String>;
     for (index, entry) in entries.map_while(Result::ok).enumerate() {
@@ -184,10 +205,11 @@ fn list(label: &str, mut git: Command, commit: &str) -> Result<Vec<String>, Down
         // The fields are the mode, the type, the id and the size, which is a dash for a folder.
         match fields.split_whitespace().collect::<Vec<_>>()[..] {
             [_, "tree", ..] if is_generated(path) => generated = Some(format!("{path}/")),
-            [_, "commit", ..] => submodules.push(path.to_owned()),
+            [_, "commit", ..] => contents.submodules.push(path.to_owned()),
             [.., size] => bytes = bytes.saturating_add(size.parse().unwrap_or(0)),
             [] => {}
         }
+        contents.is_workspace |= path == Record::PATH;
         count += 1;
         if count > MAX_FILES {
             // This fails only if git has already ended.
@@ -204,7 +226,7 @@ fn list(label: &str, mut git: Command, commit: &str) -> Result<Vec<String>, Down
     } else if !status.success() {
         Err(DownloadError::CommitMissing)
     } else {
-        Ok(submodules)
+        Ok(contents)
     }
 }
 
