@@ -39,7 +39,7 @@ impl Panic {
         let is_in_a_test = ["/public/", "/simulation/", "/hidden/s0/"]
             .into_iter()
             .any(is_in);
-        let is_in_a_crate = self.place.starts_with("crates/") && is_in("/src/");
+        let is_in_a_crate = self.place.strip_prefix("crates/").is_some_and(is_own);
         let is_innermost = |frame: &Place| {
             self.place
                 .ends_with(&format!("{}:{}", frame.file, frame.line))
@@ -199,8 +199,15 @@ pub(super) fn own_frame(line: &str, crates: &Path) -> Option<Place> {
     let file = parts.next()?;
     let line = parts.next()?.trim().parse().ok()?;
     let column = parts.next().and_then(|column| column.trim().parse().ok());
-    let is_own = file.split('/').nth(1) == Some("src") && !file.contains("/../");
-    is_own.then(|| Place::new(file, line, column.unwrap_or(0)))
+    is_own(file).then(|| Place::new(file, line, column.unwrap_or(0)))
+}
+
+/// Whether this `file` in the folder of the crates is a source of the student's. That folder also
+/// has `test-kit`, whose panic hook is at the top of every backtrace.
+fn is_own(file: &str) -> bool {
+    file.split('/').nth(1) == Some("src")
+        && !file.contains("/../")
+        && !file.starts_with("test-kit/")
 }
 
 #[cfg(test)]
@@ -244,6 +251,19 @@ mod tests {
         let panic = transcript.students_panic().unwrap();
         assert_eq!(panic.frames, [Place::new("x/src/lease.rs", 40, 9)]);
         assert_eq!(transcript.lines, []);
+    }
+
+    #[test]
+    fn the_code_of_test_kit_is_not_the_students() {
+        let hook =
+            "stack backtrace:\n  0: hook\n      at /w/crates/test-kit/src/failures.rs:28:9\n";
+        let transcript = read(&format!(
+            "thread 'a' panicked at crates/test-kit/src/driver.rs:5:1:\nwrong value\n{hook}\
+             thread 'b' panicked at crates/x/src/retry.rs:23:9:\nnot yet implemented\n{hook}\
+             \x20 1: x::default\n      at /w/crates/x/src/retry.rs:23:9\n"
+        ));
+        let panic = transcript.students_panic().unwrap();
+        assert_eq!(panic.frames, [Place::new("x/src/retry.rs", 23, 9)]);
     }
 
     #[test]
