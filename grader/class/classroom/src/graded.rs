@@ -42,8 +42,8 @@ pub(crate) struct Graded<'a> {
     has_nameless: bool,
     /// The tests with which the exercise was last graded.
     latest_tests: Option<String>,
-    /// The latest extension of any member, by the team's name.
-    team_extensions: HashMap<String, Timestamp>,
+    /// The students who have an extension, by the name of their group.
+    extended_by_group: HashMap<String, Vec<StudentKey>>,
 }
 
 impl<'a> Graded<'a> {
@@ -66,11 +66,13 @@ impl<'a> Graded<'a> {
         }
 
         let enrolments = gradebook.enrolments(name)?;
-        let mut team_extensions = HashMap::new();
-        for enrolment in enrolments.values() {
-            if let Some((team, time)) = enrolment.group.clone().zip(enrolment.extended_until) {
-                let latest = team_extensions.entry(team).or_insert(time);
-                *latest = time.max(*latest);
+        let mut extended_by_group: HashMap<_, Vec<_>> = HashMap::new();
+        for (&key, enrolment) in &enrolments {
+            if let Some(group) = &enrolment.group
+                && enrolment.extended_until.is_some()
+            {
+                let extended = extended_by_group.entry(group.clone()).or_default();
+                extended.push(key);
             }
         }
 
@@ -118,7 +120,7 @@ impl<'a> Graded<'a> {
             uncounted,
             enrolments,
             outdated_because,
-            team_extensions,
+            extended_by_group,
         })
     }
 
@@ -158,11 +160,16 @@ impl<'a> Graded<'a> {
         let own = self.enrolments.get(&student)?;
         let attempts = self.attempts.get(&student);
         let is_alone = attempts.is_some_and(|all| all.iter().all(|it| it.group.is_none()));
-        let of_team = match &own.group {
-            Some(team) if !is_alone => self.team_extensions.get(team).copied(),
+        let extended = match &own.group {
+            Some(group) if !is_alone => self.extended_by_group.get(group),
             _ => None,
         };
-        own.extended_until.max(of_team)
+        let others = extended.into_iter().flatten();
+        let teammates = others
+            .map(|key| &self.enrolments[key])
+            .filter(|other| own.may_share_team(other));
+        let times = teammates.chain([own]).filter_map(|it| it.extended_until);
+        times.max()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Stores who was on the rosters of an exercise, with their groups and extensions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use rusqlite::params;
@@ -14,8 +14,18 @@ use crate::store::{Gradebook, time_in};
 pub struct Enrolment {
     /// The student's group, which may have an extension.
     pub group: Option<String>,
+    /// The group's members on the last roster that listed the student in it.
+    pub team: BTreeSet<StudentKey>,
     /// The end of the latest extension that was granted on the platform.
     pub extended_until: Option<Timestamp>,
+}
+
+impl Enrolment {
+    /// Returns whether two students in groups of the same name may be in one team. Two sections can
+    /// use the same names, which shows only if the members of both groups are known.
+    pub fn may_share_team(&self, other: &Self) -> bool {
+        self.team.is_empty() || other.team.is_empty() || !self.team.is_disjoint(&other.team)
+    }
 }
 
 impl Gradebook {
@@ -29,6 +39,7 @@ impl Gradebook {
         self.select(sql, [exercise], |row| {
             let enrolment = Enrolment {
                 group: row.get("group_name")?,
+                team: serde_json::from_str(&row.get::<_, String>("team")?).unwrap_or_default(),
                 extended_until: time_in(row, "extended_until")?,
             };
             Ok((row.get("student")?, enrolment))
@@ -59,14 +70,15 @@ impl Gradebook {
     ) -> Result<(), GradebookError> {
         self.transaction(|tx| {
             let mut insert = tx.prepare(
-                "REPLACE INTO enrolment (student, exercise, group_name, extended_until) \
-                 VALUES (?, ?, ?, ?)",
+                "REPLACE INTO enrolment (student, exercise, group_name, team, extended_until) \
+                 VALUES (?, ?, ?, ?, ?)",
             )?;
             for (student, enrolment) in enrolments {
                 insert.execute(params![
                     student,
                     exercise,
                     enrolment.group,
+                    serde_json::to_string(&enrolment.team).expect("numbers are JSON"),
                     enrolment.extended_until.map(|time| time.to_string()),
                 ])?;
             }

@@ -413,6 +413,8 @@ UPDATE enrolment SET extended_until = (
         WHERE attempt.student = enrolment.student AND attempt.exercise = enrolment.exercise));
 ALTER TABLE enrolment DROP COLUMN downloaded_at;
 ALTER TABLE attempt DROP COLUMN extended_until;
+-- The members of the student's group (JSON), or none if they are unknown.
+ALTER TABLE enrolment ADD COLUMN team TEXT NOT NULL DEFAULT '[]';
 
 -- Canvas's number for the upload. Older attempts get a presumed order, in which the one from the
 -- newest download is the last.

@@ -44,6 +44,34 @@ fn a_student_stays_in_the_class_and_the_team_until_the_instructor_says_otherwise
 }
 
 #[test]
+fn an_omitted_student_gets_the_first_work_of_their_team() {
+    let school = school();
+    let others: (&str, &[&str], _) = ("red", &["cy"], Some((WRONG, 8)));
+    school.teams("hw", &[("blue", &["ada", "bo"], None), others]);
+    school.succeed(GRADE);
+
+    school.teams("hw", &[("blue", &["ada"], Some((RIGHT, 9))), others]);
+    for _ in 0..2 {
+        let points = grade(&school, "", 0, "missing from a roster");
+        assert_eq!(points, ["ada 100", "bo 100", "cy 60"]);
+    }
+}
+
+#[test]
+fn a_team_does_not_get_the_work_of_its_namesake_in_another_section() {
+    let school = school();
+    let others: (&str, &[&str], _) = ("red", &["cy"], Some((WRONG, 8)));
+    school.teams("hw", &[("blue", &["ada", "bo"], None), others]);
+    school.succeed(GRADE);
+
+    school.teams("hw", &[("blue", &["di", "ed"], Some((RIGHT, 9)))]);
+    for _ in 0..2 {
+        let points = grade(&school, "", 0, "");
+        assert_eq!(points, ["cy 60", "di 100", "ed 100", "ada ", "bo "]);
+    }
+}
+
+#[test]
 fn a_roster_that_changes_a_team_is_a_doubt_until_it_is_trusted() {
     let school = school();
     let teams = |blue: &[&str], red: &[&str]| {

@@ -248,7 +248,7 @@ impl Term {
         file: &str,
         rng: &mut Xoshiro256PlusPlus,
         grade: &dyn Fn(),
-    ) -> [String; 3] {
+    ) -> Vec<String> {
         let original = school.read(file);
         let filled = |mark: &dyn Fn(usize, i32) -> Option<i32>| {
             let mut table = Table::from_bytes(original.as_bytes()).unwrap();
@@ -308,8 +308,11 @@ impl Term {
                 school.remove(file);
             }
         }
+        // A later run may give the name of a deleted table to a new one.
+        let mut finished = vec![file.to_owned(), copy, workbook];
+        finished.retain(|it| school.path(it).exists());
         grade();
-        [file.to_owned(), copy, workbook]
+        finished
     }
 
     /// Reads the downloads in this `order`, and then settles and closes everything.
@@ -347,10 +350,11 @@ impl Term {
         )
         .unwrap();
         let (student, points) = self.corrected;
-        school.succeed(&format!(
+        let correct = format!(
             "correct {}@example.org leases {points} --reason appeal {term}",
             NAMES[student]
-        ));
+        );
+        school.succeed(&correct);
         // With the real marks, another attempt may come to count, which needs its own.
         use_log_of("quorum-new");
         let mut done = BTreeSet::new();
@@ -385,6 +389,8 @@ impl Term {
             &(self.rules(10) + &decisions),
         );
         mark_and_close();
+        // A push that now counts may use up late days, which puts the correction in doubt.
+        school.succeed(&correct);
     }
 }
 

@@ -3,16 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use course::Exercise;
 use gradebook::{
-    Directory, Disputed, Gradebook, GradebookError, Pending, Stray, Student, StudentKey, Ungraded,
+    Disputed, Gradebook, GradebookError, Pending, Stray, Student, StudentKey, Ungraded,
 };
 use jiff::tz::TimeZone;
-use platforms::download::Download;
 use platforms::person::{IdKind, Person};
-use platforms::roster::{Attribution, Enrolled, Roster, Unclear, attribute};
+use platforms::roster::{Attribution, Enrolled, Roster, Unclear};
 
 use super::Run;
+use super::omitted::teams;
 use crate::intake::Keys;
 use crate::message::{local_time, truncate};
 use crate::people::display_name;
@@ -77,6 +76,11 @@ impl<'a> Findings<'a> {
         let mut present = students.iter().filter(|it| self.present.contains(&it.key));
         let covers_all = self.roster.is_none() && present.all(Student::is_named);
 
+        let mut team_of = BTreeMap::new();
+        for team in self.roster.iter().flat_map(|roster| teams(roster, &keys)) {
+            team_of.extend(team.members.iter().map(|&key| (key, team.members.clone())));
+        }
+
         let mut enrolments = gradebook.enrolments(exercise)?;
         let mut ungraded = gradebook.ungraded(exercise)?;
         let mut kept = Vec::new();
@@ -94,6 +98,9 @@ impl<'a> Findings<'a> {
                     *enrolment = Default::default();
                 }
                 enrolment.group = row.group.clone().or(enrolment.group.take());
+                if row.group.is_some() {
+                    enrolment.team = team_of.remove(&key).unwrap_or_default();
+                }
                 // Only Moodle's worksheet shows extensions.
                 if let Some(time) = enrolment.extended_until
                     && row.extended_until < Some(time)
@@ -176,47 +183,6 @@ impl<'a> Findings<'a> {
             _ => is_present || self.is_from(&earlier.source),
         }
     }
-}
-
-/// Matches the submissions with the `roster`. One that it cannot explain goes to the students whom the
-/// gradebook knows as its authors, because being missing from a roster does not end a student's term.
-pub(super) fn attribute_with_known(
-    download: Download,
-    roster: Option<&Roster>,
-    exercises: &[Exercise],
-    gradebook: &Gradebook,
-) -> Result<Attribution, GradebookError> {
-    let found = attribute(download.clone(), roster);
-    let Some(roster) = roster.filter(|_| !found.unclear.is_empty()) else {
-        return Ok(found);
-    };
-    let students = gradebook.students()?;
-    let directory = Directory::new(&students);
-    let mut authors = BTreeMap::new();
-    for Unclear { hand_in, .. } in found.unclear.iter().filter(|it| !it.has_known_authors) {
-        authors.extend(ungraded::find_author(hand_in, &directory).map(|it| (it.key, None)));
-        for exercise in exercises {
-            authors.extend(gradebook.owners(&exercise.name, &hand_in.label)?);
-        }
-    }
-
-    let keys = Keys::new(&students);
-    let mut completed = roster.clone();
-    for row in &roster.people {
-        if let Some(key) = keys.find(&row.person) {
-            authors.remove(&key);
-        }
-    }
-    for student in students.iter().filter(|it| it.is_named()) {
-        if let Some(group) = authors.remove(&student.key) {
-            completed.people.push(Enrolled {
-                person: student.person.clone(),
-                group,
-                ..Enrolled::default()
-            });
-        }
-    }
-    Ok(attribute(download, Some(&completed)))
 }
 
 /// Adds the submissions that match no student, and what may explain why students have none.

@@ -10,7 +10,7 @@ use platforms::person::Person;
 use platforms::roster::Roster;
 use verdict::grade;
 
-use super::findings::attribute_with_known;
+use super::omitted::attribute_with_known;
 use super::{examine, withdraw_pushes};
 use crate::assessments::Assessments;
 use crate::error::ClassError;

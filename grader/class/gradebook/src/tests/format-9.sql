@@ -53,12 +53,12 @@ CREATE TABLE enrolment (
     -- An extension may name it.
     group_name     TEXT,
     -- Until when the platform gave more time.
-    extended_until TEXT,
+    extended_until TEXT, team TEXT NOT NULL DEFAULT '[]',
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
-INSERT INTO "enrolment" VALUES(1,'leases',NULL,NULL);
-INSERT INTO "enrolment" VALUES(1,'quorum','Team 1','2026-10-08T21:59:00Z');
-INSERT INTO "enrolment" VALUES(2,'quorum',NULL,NULL);
+INSERT INTO "enrolment" VALUES(1,'leases',NULL,NULL,'[]');
+INSERT INTO "enrolment" VALUES(1,'quorum','Team 1','2026-10-08T21:59:00Z','[1]');
+INSERT INTO "enrolment" VALUES(2,'quorum',NULL,NULL,'[]');
 CREATE TABLE export (
     digest TEXT PRIMARY KEY,
     second INTEGER NOT NULL

@@ -192,6 +192,7 @@ fn the_facts_that_format_9_added_are_read_from_its_sample() {
         (pending.upload_number, &*pending.source),
         (Some(99600), "hw1")
     );
+    assert_eq!(book.enrolments("quorum").unwrap()[&ada].team, [ada].into());
     let stray = book.strays("quorum").unwrap().remove(0);
     assert_eq!([stray.label, stray.source], ["by mail", "hw1"]);
     assert_eq!(book.platform_maximum("quorum").unwrap(), Some(20.0));

@@ -133,14 +133,28 @@ fn a_recorded_extension_covers_earlier_attempts_and_the_whole_team() {
     }
 }
 
-#[test]
-fn an_extension_that_only_the_roster_shows_covers_the_whole_team() {
-    let worksheet = WORKSHEET
+/// Returns a worksheet in which Di and Ed are in the same group, and Di's extension has not ended.
+fn with_group() -> String {
+    WORKSHEET
         .replace("Email address,", "Email address,Group,")
         .replace(".org,Submitted", ".org,,Submitted")
         .replace(".org,No submission", ".org,Owls,No submission")
-        .replace("2020-10-12 12:00,,100.00,-", "2099-01-10 12:00,,100.00,-");
-    with_worksheets(&[&worksheet]).check("80 100 60 ? ?", "given more time");
+        .replace("2020-10-12 12:00,,100.00,-", "2099-01-10 12:00,,100.00,-")
+}
+
+#[test]
+fn an_extension_that_only_the_roster_shows_covers_the_whole_team() {
+    with_worksheets(&[&with_group()]).check("80 100 60 ? ?", "given more time");
+}
+
+#[test]
+fn an_extension_does_not_cover_a_team_of_the_same_name_in_another_section() {
+    let worksheet = with_group();
+    let sections = ["di@example.org", "ed@example.org"].map(|omitted| {
+        let rows = worksheet.lines().filter(|row| !row.contains(omitted));
+        rows.collect::<Vec<_>>().join("\n")
+    });
+    with_worksheets(&[&sections[0], &sections[1]]).check("80 100 60 ? 0", "given more time");
 }
 
 #[test]
