@@ -58,6 +58,13 @@ for (const main of all(document, "main")) {
   document.body.prepend(skip);
 }
 
+// mdBook scrolls the sidebar to this page's entry, and Chromium would send the first Tab there.
+if (!location.hash) {
+  document.body.tabIndex = -1;
+  document.body.focus({ preventScroll: true });
+  document.body.removeAttribute("tabindex");
+}
+
 // What may scroll sideways must be within reach of the keyboard.
 all(document, "main pre > code, main .table-wrapper").forEach((box) => (box.tabIndex = 0));
 
