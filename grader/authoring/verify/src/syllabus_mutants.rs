@@ -39,6 +39,55 @@ impl Record {
         let exists = |test: &String| tests.contains(&test.as_str());
         failed.iter().all(exists).then_some(failed)
     }
+
+    /// Describes each mutant that has another outcome in the `measured` record. Single tests are not
+    /// compared, because some notice a mutant only by chance.
+    fn changes_in(&self, measured: &Self, exercise: &Exercise) -> Vec<String> {
+        let mut changes = Vec::new();
+        for (mutant, failed) in &measured.failures {
+            let before = self.failures_of(mutant, exercise).unwrap_or_default();
+            let outcome = Outcome::of(failed, exercise);
+            if outcome == Outcome::of(before, exercise) {
+                continue;
+            }
+            let change = match outcome {
+                Outcome::Passes => "passes this version",
+                Outcome::Fails => "fails this version and `check`",
+                Outcome::FailsOnlyWhenGraded => "fails this version, but passes `check`",
+            };
+            changes.push(format!("`{mutant}` now {change}. {}", describe(failed)));
+        }
+        changes
+    }
+}
+
+/// What happens to a student who makes a mutant's mistake.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Passes,
+    Fails,
+    /// The grade is a failure, but no public test has warned of it.
+    FailsOnlyWhenGraded,
+}
+
+impl Outcome {
+    fn of(failed: &[String], exercise: &Exercise) -> Self {
+        if points_left(&exercise.spec, failed).reaches(exercise.spec.passing_score) {
+            Self::Passes
+        } else if failed.iter().any(|test| test.starts_with("public::")) {
+            Self::Fails
+        } else {
+            Self::FailsOnlyWhenGraded
+        }
+    }
+}
+
+/// Names the tests that a mutant has `failed`.
+fn describe(failed: &[String]) -> String {
+    match failed {
+        [] => "It failed no test".to_owned(),
+        _ => format!("It failed `{}`", failed.join("`, `")),
+    }
 }
 
 /// Returns the mutants. The checks of the full exercise report faulty files.
@@ -62,28 +111,19 @@ pub(super) fn update(
     std::fs::write(exercise.folder.join(FILE), text).map_err(|error| format!("{FILE}: {error}"))
 }
 
-/// Measures as [`update`] does, and describes each result that differs from the record, if the
-/// exercise has one.
+/// Measures as [`update`] does, and describes each mutant whose outcome differs from the record's, if
+/// the exercise has one.
 pub(super) fn differences(
     course: &Course,
     exercise: &Exercise,
     options: &Options,
 ) -> Result<Vec<String>, String> {
-    let mut found = Vec::new();
     if !exercise.folder.join(FILE).exists() {
-        return Ok(found);
+        return Ok(Vec::new());
     }
     let recorded = Record::read(exercise);
-    for (mutant, new) in &measure(course, exercise, &recorded, options)?.failures {
-        let old = recorded.failures_of(mutant, exercise).unwrap_or_default();
-        for test in old.iter().filter(|test| !new.contains(test)) {
-            found.push(format!("`{mutant}` no longer fails `{test}`"));
-        }
-        for test in new.iter().filter(|test| !old.contains(test)) {
-            found.push(format!("`{mutant}` now fails `{test}`"));
-        }
-    }
-    Ok(found)
+    let measured = measure(course, exercise, &recorded, options)?;
+    Ok(recorded.changes_in(&measured, exercise))
 }
 
 fn measure(
@@ -171,9 +211,9 @@ pub(super) fn check(
             report.breach(Check::Versions, FILE, message);
             continue;
         };
-        let fails_here = !points_left(&exercise.spec, failed).reaches(exercise.spec.passing_score);
+        let outcome = Outcome::of(failed, exercise);
+        let fails_here = outcome != Outcome::Passes;
         let fails_there = mutant.costs == Some(Cost::Fails);
-        let is_public = failed.iter().any(|test| test.starts_with("public::"));
         let problem = match (fails_there, fails_here, excused.contains(&&mutant.name)) {
             (true, false, false) => {
                 "fails the full exercise, but passes this version; let an essential test reject \
@@ -186,17 +226,58 @@ pub(super) fn check(
             (true, true, true) | (false, false, true) => {
                 "has the same verdict in both versions; remove it from `excused` in syllabus.json"
             }
-            (_, true, _) if !is_public => {
+            _ if outcome == Outcome::FailsOnlyWhenGraded => {
                 "fails this version, but passes `check`; add a public test that rejects it"
             }
             _ => continue,
         };
-        let tests = match failed.join("`, `") {
-            tests if tests.is_empty() => "It failed no test".to_owned(),
-            tests => format!("It failed `{tests}`"),
-        };
+        let tests = describe(failed);
         let culprit = format!("mutants/{}.patch", mutant.name);
         let message = format!("{problem}. {tests}, and `--thorough --update` measures it again");
         report.breach(Check::Versions, &culprit, message);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use course::Course;
+
+    use super::Record;
+
+    const PUBLIC: &str = "public::guarantees::a_lock_has_one_holder_at_a_time";
+    const HIDDEN: &str = "histories::a_lock_has_one_holder_at_a_time";
+    const OTHER: &str = "histories::guards_keep_to_their_own_leases";
+
+    #[test]
+    fn a_measurement_differs_only_if_a_mutant_has_another_outcome() {
+        let name = "distributed-lock";
+        let course = Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
+        let course = course.with_syllabus(&[name.to_owned()]).unwrap();
+        let exercise = course.exercise(name).unwrap();
+        let record = |tests: &[&str]| {
+            let tests = tests.iter().map(ToString::to_string).collect();
+            Record {
+                failures: [("bug".to_owned(), tests)].into(),
+            }
+        };
+        let changes = |before, now| record(before).changes_in(&record(now), &exercise);
+
+        assert_eq!(changes(&[PUBLIC, OTHER], &[PUBLIC, HIDDEN]), [""; 0]);
+        assert_eq!(
+            changes(&[PUBLIC], &[]),
+            ["`bug` now passes this version. It failed no test"]
+        );
+        assert_eq!(
+            changes(&[], &[PUBLIC]),
+            [format!(
+                "`bug` now fails this version and `check`. It failed `{PUBLIC}`"
+            )]
+        );
+        assert_eq!(
+            changes(&[PUBLIC], &[HIDDEN]),
+            [format!(
+                "`bug` now fails this version, but passes `check`. It failed `{HIDDEN}`"
+            )]
+        );
     }
 }
