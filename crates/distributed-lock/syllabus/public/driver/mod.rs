@@ -62,10 +62,14 @@ pub fn check_live_guards(seeds: Range<u64>) {
         let mut breach = None;
         for lease in LASTING_LEASES {
             let mut settings = trial.settings.clone();
+            let config = &mut settings.config;
+            // The length of a lease is an ordinary rule, so a guard may get the default one. That
+            // has to grow too, or a busy machine would miss it each time.
+            config.default_lease_duration = config.default_lease_duration.max(lease / 4);
             // In a third of these histories, the guards outlive the longest lease.
             if trial.run.seed() % 3 == 1 {
-                settings.config.max_lease_duration = 2 * lease + 1;
-                settings.config.default_lease_duration = lease;
+                config.max_lease_duration = 2 * lease + 1;
+                config.default_lease_duration = lease;
             }
             breach = trial.play_with(&settings, Guards::Lasting, lease);
             breach.take_if(|it| it.rule != Rule::LiveGuard);
