@@ -14,7 +14,8 @@ use crate::store::{Gradebook, time_in};
 pub struct Enrolment {
     /// The student's group, which may have an extension.
     pub group: Option<String>,
-    /// The group's members on the last roster that listed the student in it.
+    /// The group's members on the last roster that listed the student in it, without those who have
+    /// another folder or repository. It is empty if they are unknown.
     pub team: BTreeSet<StudentKey>,
     /// The end of the latest extension that was granted on the platform.
     pub extended_until: Option<Timestamp>,
