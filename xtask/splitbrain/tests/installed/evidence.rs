@@ -57,6 +57,68 @@ fn an_omitted_student_gets_the_first_work_of_their_team() {
     }
 }
 
+/// Writes the download `hw` and its roster. The team `blue` has these `members` and has solved these
+/// `exercises`, while cy has 60 points in `quorum`.
+fn blue_solves(school: &School, members: &[&str], exercises: &[&str]) {
+    school.teams("hw", &[("blue", members, None), ("red", &["cy"], None)]);
+    school.write("hw/red/quorum/src/lib.rs", WRONG);
+    for exercise in exercises {
+        school.write(&format!("hw/blue/{exercise}/src/lib.rs"), RIGHT);
+    }
+}
+
+/// Returns the name, the exercise and the points in each row of a table that has any points.
+fn results(school: &School, file: &str) -> Vec<String> {
+    let mut rows = school.rows(file, &["name", "exercise", "points of 100"]);
+    rows.retain(|row| !row.ends_with(','));
+    rows.sort();
+    rows
+}
+
+#[test]
+fn an_omitted_student_stays_in_the_team_only_for_its_exercise_even_if_none_is_named() {
+    const GRADE_ANY: &str = "grade --class hw --roster hw.csv --csv all.csv";
+    let school = School::with_exercises(&["leases"]);
+    blue_solves(&school, &["ada", "bo"], &[]);
+    school.succeed(GRADE_ANY);
+
+    blue_solves(&school, &["ada"], &["quorum"]);
+    school.succeed(GRADE_ANY);
+    let expected = ["ada,quorum,100", "bo,quorum,100", "cy,quorum,60"];
+    assert_eq!(results(&school, "all.csv"), expected);
+
+    // The next assignment has its own download, and no roster of it has ever listed bo.
+    school.teams("hw", &[("blue", &["ada"], None)]);
+    school.write("hw/blue/leases/src/lib.rs", RIGHT);
+    school.succeed(GRADE_ANY);
+    let mut leases = results(&school, "all.csv");
+    leases.retain(|row| row.contains("leases"));
+    assert_eq!(leases, ["ada,leases,100"]);
+}
+
+#[test]
+fn an_omitted_student_stays_in_the_team_when_its_download_gets_another_exercise() {
+    let school = School::with_exercises(&["leases"]);
+    let rules = "download = 'hw'\nroster = 'hw.csv'\n[exercises.quorum]\n";
+    school.write("class.toml", rules);
+    blue_solves(&school, &["ada", "bo"], &[]);
+    school.succeed(GRADE);
+
+    school.write("class.toml", &format!("{rules}[exercises.leases]\n"));
+    blue_solves(&school, &["ada"], &["quorum", "leases"]);
+    for _ in 0..2 {
+        school.check(GRADE, 0, "missing from a roster");
+        let expected = [
+            "ada,leases,100",
+            "ada,quorum,100",
+            "bo,leases,100",
+            "bo,quorum,100",
+            "cy,quorum,60",
+        ];
+        assert_eq!(results(&school, "results/grades.csv"), expected);
+    }
+}
+
 #[test]
 fn a_team_does_not_get_the_work_of_its_namesake_in_another_section() {
     let school = school();

@@ -87,13 +87,15 @@ pub(super) fn attribute_with_known(
         }
     }
 
-    // A roster that only shortens a team leaves it as it was.
+    // A roster that only shortens a team leaves it as it was, also in an exercise that has been
+    // added to the same download.
     let teams = teams(roster, &keys);
     let enrolments = exercises.iter().map(|it| gradebook.enrolments(&it.name));
     let enrolments: Vec<_> = enrolments.collect::<Result<_, _>>()?;
     let was_in = |team: &Team<'_>, student| {
-        let mut own = enrolments.iter().map(|all| all.get(&student));
-        own.all(|enrolment| enrolment.is_some_and(|it| team.continues(it)))
+        let own = enrolments.iter().filter_map(|all| all.get(&student));
+        let mut in_groups = own.filter(|it| it.group.is_some()).peekable();
+        in_groups.peek().is_some() && in_groups.all(|it| team.continues(it))
     };
 
     let mut completed = roster.clone();
