@@ -49,6 +49,12 @@ fn find(name: &str, exercise: &str, gradebook: &Gradebook) -> Result<Vec<Student
         // A team's folder may be named after one of its members.
         Ok(student) => return Ok(vec![student.clone()]),
         Err(error) if team.is_empty() => return Err(Failure::usage(error)),
+        Err(_) if gradebook.has_several_teams(exercise, name)? => {
+            return Err(Failure::usage(format!(
+                "several teams are called `{}` in `{exercise}`; correct each member instead",
+                one_line(name)
+            )));
+        }
         Err(_) => students.retain(|student| team.contains(&student.key)),
     }
     Ok(students)

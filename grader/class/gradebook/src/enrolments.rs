@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
-use rusqlite::params;
+use rusqlite::{Row, params};
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
@@ -29,6 +29,11 @@ impl Enrolment {
     }
 }
 
+fn team_in(row: &Row<'_>) -> rusqlite::Result<BTreeSet<StudentKey>> {
+    let json: String = row.get("team")?;
+    Ok(serde_json::from_str(&json).unwrap_or_default())
+}
+
 impl Gradebook {
     /// Returns the students' enrolments in an exercise. A student without one was in none of the
     /// runs that have graded it.
@@ -40,7 +45,7 @@ impl Gradebook {
         self.select(sql, [exercise], |row| {
             let enrolment = Enrolment {
                 group: row.get("group_name")?,
-                team: serde_json::from_str(&row.get::<_, String>("team")?).unwrap_or_default(),
+                team: team_in(row)?,
                 extended_until: time_in(row, "extended_until")?,
             };
             Ok((row.get("student")?, enrolment))
@@ -61,6 +66,16 @@ impl Gradebook {
                    UNION SELECT student FROM enrolment \
                    WHERE exercise = ?1 AND lower(group_name) = lower(?2)";
         self.select(sql, [exercise, name.trim()], |row| row.get(0))
+    }
+
+    /// Returns whether several teams have this `name` in an exercise, as in two sections.
+    pub fn has_several_teams(&self, exercise: &str, name: &str) -> Result<bool, GradebookError> {
+        let sql = "SELECT DISTINCT team FROM enrolment \
+                   WHERE exercise = ? AND lower(group_name) = lower(?)";
+        let mut teams: Vec<_> = self.select(sql, [exercise, name.trim()], team_in)?;
+        teams.retain(|team| !team.is_empty());
+        let mut pairs = teams.iter().flat_map(|a| teams.iter().map(move |b| (a, b)));
+        Ok(pairs.any(|(a, b)| a.is_disjoint(b)))
     }
 
     /// Replaces the given students' `enrolments` in an exercise.

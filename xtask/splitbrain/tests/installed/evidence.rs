@@ -134,6 +134,29 @@ fn a_team_does_not_get_the_work_of_its_namesake_in_another_section() {
 }
 
 #[test]
+fn a_name_that_two_teams_have_is_not_taken_to_mean_both() {
+    let school = school();
+    let extend = |names: &[&str]| {
+        let extensions = names
+            .iter()
+            .map(|name| format!("[[extensions]]\nstudent = '{name}'\ndue = 2026-03-12\n"));
+        school.write("class.toml", &(rules() + &extensions.collect::<String>()));
+    };
+    extend(&["blue"]);
+    school.teams("hw", &[("blue", &["ada", "bo"], Some((RIGHT, 11)))]);
+    assert_eq!(grade(&school, "", 0, ""), ["ada 100", "bo 100"]);
+
+    let says = "several teams are called `blue`";
+    school.teams("hw", &[("blue", &["cy", "di"], Some((WRONG, 11)))]);
+    assert_eq!(grade(&school, "", 1, says), ["ada ", "bo ", "cy ", "di "]);
+    school.check("correct blue quorum 0 --reason copied", 2, says);
+
+    extend(&["ada@example.org", "bo@example.org"]);
+    let expected = ["ada 100", "bo 100", "cy 50", "di 50"];
+    assert_eq!(grade(&school, "", 0, ""), expected);
+}
+
+#[test]
 fn a_roster_that_changes_a_team_is_a_doubt_until_it_is_trusted() {
     let school = school();
     let teams = |blue: &[&str], red: &[&str]| {

@@ -51,6 +51,7 @@ impl Settings {
             }
         }
         settings.check_extensions(rules, directory, &graded);
+        settings.check_extended_teams(gradebook, rules, directory, &graded)?;
         settings.check_choices(gradebook, rules, &graded)?;
         settings.check_effects(gradebook, rules, course)?;
         Ok(settings)
@@ -96,6 +97,34 @@ impl Settings {
             // The late days that the extension would save could go to any later exercise.
             self.add_unknown_name(detail, Reach::LateDays);
         }
+    }
+
+    /// Finds the names in extensions that several teams have in the same exercise.
+    fn check_extended_teams(
+        &mut self,
+        gradebook: &Gradebook,
+        rules: &Rules,
+        directory: &Directory<'_>,
+        graded: &[String],
+    ) -> Result<(), GradebookError> {
+        let names: BTreeSet<&str> = rules.students_with_extensions().collect();
+        for name in names.into_iter().filter(|name| directory.is_group(name)) {
+            for exercise in graded.iter().filter(|it| rules.is_extended(name, it)) {
+                if gradebook.has_several_teams(exercise, name)? {
+                    let detail = format!(
+                        "[[extensions]]: several teams are called `{}` in `{exercise}`; give each \
+                         member an extension instead",
+                        truncate(name)
+                    );
+                    let reach = Reach::Holder {
+                        name: name.to_owned(),
+                        exercise: Some(exercise.clone()),
+                    };
+                    self.add(detail, reach);
+                }
+            }
+        }
+        Ok(())
     }
 
     fn check_choices(
