@@ -29,9 +29,12 @@ impl Enrolment {
     }
 }
 
-fn team_in(row: &Row<'_>) -> rusqlite::Result<BTreeSet<StudentKey>> {
-    let json: String = row.get("team")?;
-    Ok(serde_json::from_str(&json).unwrap_or_default())
+fn enrolment_in(row: &Row<'_>) -> rusqlite::Result<Enrolment> {
+    Ok(Enrolment {
+        group: row.get("group_name")?,
+        team: serde_json::from_str(&row.get::<_, String>("team")?).unwrap_or_default(),
+        extended_until: time_in(row, "extended_until")?,
+    })
 }
 
 impl Gradebook {
@@ -43,12 +46,7 @@ impl Gradebook {
     ) -> Result<BTreeMap<StudentKey, Enrolment>, GradebookError> {
         let sql = "SELECT * FROM enrolment WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
-            let enrolment = Enrolment {
-                group: row.get("group_name")?,
-                team: team_in(row)?,
-                extended_until: time_in(row, "extended_until")?,
-            };
-            Ok((row.get("student")?, enrolment))
+            Ok((row.get("student")?, enrolment_in(row)?))
         })
     }
 
@@ -70,12 +68,10 @@ impl Gradebook {
 
     /// Returns whether several teams have this `name` in an exercise, as in two sections.
     pub fn has_several_teams(&self, exercise: &str, name: &str) -> Result<bool, GradebookError> {
-        let sql = "SELECT DISTINCT team FROM enrolment \
-                   WHERE exercise = ? AND lower(group_name) = lower(?)";
-        let mut teams: Vec<_> = self.select(sql, [exercise, name.trim()], team_in)?;
-        teams.retain(|team| !team.is_empty());
-        let mut pairs = teams.iter().flat_map(|a| teams.iter().map(move |b| (a, b)));
-        Ok(pairs.any(|(a, b)| a.is_disjoint(b)))
+        let sql = "SELECT * FROM enrolment WHERE exercise = ? AND lower(group_name) = lower(?)";
+        let members: Vec<_> = self.select(sql, [exercise, name.trim()], enrolment_in)?;
+        let is_apart = |one: &Enrolment| members.iter().any(|other| !one.may_share_team(other));
+        Ok(members.iter().any(is_apart))
     }
 
     /// Replaces the given students' `enrolments` in an exercise.

@@ -59,7 +59,7 @@ pub(super) fn teams<'a>(roster: &'a Roster, keys: &Keys<'_>) -> Vec<Team<'a>> {
 
 /// Matches the submissions with the `roster`, and with the students whom it omits.
 pub(super) fn attribute_with_known(
-    download: Download,
+    download: &Download,
     roster: Option<&Roster>,
     exercises: &[Exercise],
     gradebook: &Gradebook,
@@ -113,5 +113,5 @@ pub(super) fn attribute_with_known(
     if completed.people.len() == roster.people.len() {
         return Ok(found);
     }
-    Ok(attribute(download, Some(&completed)))
+    Ok(attribute(download.clone(), Some(&completed)))
 }

@@ -76,14 +76,14 @@ pub fn test_push(
         let exercises = order.as_class().named_exercises()?;
         // Without a roster, the gradebook may still know whose the repository is.
         let known = attribute_with_known(
-            download.clone(),
+            &download,
             Some(roster.as_ref().unwrap_or(&Roster::default())),
             &exercises,
             &lock(),
         )?;
         let found = match roster {
             None if !known.hand_ins.iter().any(is_pushed) => {
-                attribute_with_known(download, None, &exercises, &lock())?
+                attribute_with_known(&download, None, &exercises, &lock())?
             }
             _ => known,
         };
